@@ -18,10 +18,11 @@ public sealed class MkLayerTests() : LayerTests("src/Cli/Mk", Layers)
         ("Drills", ["Printing", "Resources"]),
         ("Mysteries", ["Doctor", "Drills"]),
         ("Exploring", ["Printing", "Parsing", "Resources"]),
+        ("Rehearsing", ["Printing", "Resources", "Exploring"]),
         ("Commands",
         [
             "Printing", "Parsing", "Needs", "Help", "Images", "Resources", "StoreAccess", "Describing", "Traces", "Doctor", "Drills",
-            "Mysteries", "Exploring",
+            "Mysteries", "Exploring", "Rehearsing",
         ]),
         ("Kinds", ["Needs", "StoreAccess", "Doctor", "Mysteries", "Commands"]),
     ];

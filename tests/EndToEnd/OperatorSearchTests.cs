@@ -127,18 +127,6 @@ public sealed class OperatorSearchTests : IAsyncLifetime
         Assert.DoesNotMatch("[0-9A-F]{24}|([MNOQR][A-Za-z0-9]{3}){8}|PRIVATE KEY", text);
     }
 
-    /// <summary>Mounts show the programs to the user wherever they are. Each command has a network of its own, because where user
-    /// namespaces are denied, the operators of all searches would listen on the same port.</summary>
-    private Task<ToolResult> RunAsync(string script) => Shell.RunAsync($"""
-        exec unshare --net --mount --propagation private sh -ec '
-          ip link set lo up
-          cd {_folder}; mount --bind "$BUNDLE" bin; mount --bind "$RUNTIME" dotnet; cd home
-          exec setpriv --reuid 65534 --regid 65534 --clear-groups env -u KUBECONFIG -u MK_STATE -u MK_BUNDLE -u MK_TESTING_HOST \
-            HOME="$PWD" TMPDIR="$PWD/tmp" DOTNET_ROOT={_folder}/dotnet PATH="{_folder}/bin:$PATH" sh -ec "$SCRIPT"'
-        """, new Dictionary<string, string>
-    {
-        ["SCRIPT"] = script,
-        ["BUNDLE"] = TestedPrograms.Bundle,
-        ["RUNTIME"] = Path.GetFullPath("../../..", Path.GetDirectoryName(typeof(object).Assembly.Location)!),
-    }, Shell.BuildTimeout);
+    /// <summary>Where user namespaces are denied, the operators of all searches would listen on the same port of one network.</summary>
+    private Task<ToolResult> RunAsync(string script) => Nobody.RunAsync(_folder, script);
 }

@@ -32,7 +32,7 @@ plan_part() { # name of a part, in lower case
       ;;
     e2e | endtoend)
       # A machine has room for one cluster of `mk up`, so the first group has all tests that need one.
-      others=(.SimulatedTests. .WrapperTests. .ExploreActionTests.)
+      others=(.SimulatedTests. .WrapperTests. .ExploreActionTests. .RehearsalTests.)
       echo "1 EndToEnd EndToEnd Part!=long&$(none_of Compose OperatorSearchTests. "${others[@]}")"
       echo "5 EndToEnd-Others EndToEnd $(any_of "${others[@]}")"
       echo "2 Compose EndToEnd Part!=long&FullyQualifiedName~Compose"

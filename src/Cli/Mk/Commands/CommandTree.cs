@@ -30,6 +30,7 @@ public static class CommandTree
         { CommandGroup.Practice, DrillCommand.Chaos(time) },
         { CommandGroup.Practice, MysteryCommand.Build(time) },
         { CommandGroup.Faults, ExploreCommand.Build(time) },
+        { CommandGroup.Faults, RehearseCommand.Build(time) },
         { CommandGroup.Faults, Faults.FaultCommand.Build() },
         { CommandGroup.Management, CertsCommand.Build(time) },
         { CommandGroup.Cluster, WatchCommand.Build(time) },

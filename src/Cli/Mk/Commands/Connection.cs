@@ -93,6 +93,9 @@ public sealed class Connection
     public static ApiSession Open(string? kubeconfig) =>
         Open(kubeconfig, new ConnectionChoice(), ns: null, timeout: null, verbosity: 0);
 
+    internal static ApiSession Open(string? kubeconfig, string? context) =>
+        Open(kubeconfig, new ConnectionChoice { Context = context }, ns: null, timeout: null, verbosity: 0);
+
     private ApiSession Open(ParseResult result)
     {
         string? Given(Option<string?> option) => result.GetValue(option) is { Length: > 0 } text ? text : null;

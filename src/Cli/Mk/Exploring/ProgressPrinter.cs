@@ -4,8 +4,8 @@ using MiniKube.Testing.Exploring;
 
 namespace MiniKube.Cli.Mk.Exploring;
 
-/// <summary>Shows how far a search is. A log gets a line for each run. On a terminal, the runs that pass only advance the last line.
-/// </summary>
+/// <summary>Shows how far a search or a rehearsal is. A log gets a line for each run. On a terminal, most runs only advance the last
+/// line.</summary>
 /// <param name="output">Must not escape control characters.</param>
 internal sealed class ProgressPrinter(TextWriter output, bool isTerminal, TimeProvider time) : IDisposable
 {
@@ -13,7 +13,7 @@ internal sealed class ProgressPrinter(TextWriter output, bool isTerminal, TimePr
 
     private readonly long _start = time.GetTimestamp();
     private readonly Lock _gate = new();
-    private SearchProgress? _running;
+    private (int Done, int Total)? _running;
     private ITimer? _clock;
 
     public static ProgressPrinter OfStandardError(TimeProvider time) => new(new StreamWriter(Console.OpenStandardError()),
@@ -24,11 +24,19 @@ internal sealed class ProgressPrinter(TextWriter output, bool isTerminal, TimePr
     public void Show(SearchProgress progress)
     {
         if (progress.Total == 0) return;
-        lock (_gate) _running = progress;
+        var line = progress.Verdict is { } verdict
+            ? $"  [{progress.Done}/{progress.Total}] {progress.Fault ?? "without faults"}: {Describe(progress.Phase, verdict)}"
+            : Title(progress);
+        Step(progress.Done, progress.Total, line, isWorthKeeping: progress.Verdict != Verdict.Passed);
+    }
+
+    /// <param name="isWorthKeeping">Whether a terminal gets the line too.</param>
+    public void Step(int done, int total, string line, bool isWorthKeeping)
+    {
+        lock (_gate) _running = (done, total);
         if (isTerminal) _clock ??= time.CreateTimer(_ => Draw(""), null, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
-        if (progress.Verdict is not { } verdict) Line(Title(progress));
-        else if (isTerminal && verdict == Verdict.Passed) Draw("");
-        else Line($"  [{progress.Done}/{progress.Total}] {progress.Fault ?? "without faults"}: {Describe(progress.Phase, verdict)}");
+        if (isTerminal && !isWorthKeeping) Draw("");
+        else Line(line);
     }
 
     /// <summary>Removes the last line from a terminal.</summary>
@@ -66,7 +74,7 @@ internal sealed class ProgressPrinter(TextWriter output, bool isTerminal, TimePr
         }
     }
 
-    private string Bar(SearchProgress progress) =>
+    private string Bar((int Done, int Total) progress) =>
         $"  {new string('█', BarWidth * progress.Done / progress.Total).PadRight(BarWidth, '░')} "
         + $"{progress.Done}/{progress.Total}  {Age.Short(time.GetElapsedTime(_start))}";
 }

@@ -16,28 +16,35 @@ internal sealed class SimulatedUp(ClusterPaths paths, int? consolePort, TimeSpan
     /// <param name="change">Applies the command line to the saved spec, or to that of a new cluster.</param>
     public async Task RunAsync(Func<ClusterSpec, ClusterSpec> change, CancellationToken cancellationToken)
     {
-        var fresh = new SimulationSpec().ToCluster() with { ConsolePort = consolePort ?? LoopbackPorts.Free(1)[0] };
-        change(fresh).Validate(); // before a folder is created
-        using var _ = await SimulatedFolder.LockAsync(paths, time, cancellationToken);
-        var saved = ClusterSpec.Load(paths);
-        var wanted = change(saved ?? fresh);
-        var wasRunning = saved is not null && Open(saved).Process(SimulatedLayout.Host).IsRunning;
-        LocalCluster cluster;
-        try
-        {
-            cluster = await StartAsync(wanted, cancellationToken);
-        }
-        catch (ClusterException) when (Differ(wanted, saved ?? fresh) && HasHostEnded())
-        {
-            await RestoreAsync(saved ?? wanted with { Simulation = fresh.Simulation }, wasRunning, cancellationToken);
-            throw;
-        }
+        var cluster = await StartAsync(change, prepare: null, cancellationToken);
 
         // Whoever sets KUBECONFIG does not read ~/.kube/config here, and other shells must keep their current context.
         var context = Environment.GetEnvironmentVariable("KUBECONFIG") is { Length: > 0 }
             ? null
             : await SimulatedContext.AddAsync(paths, progress, cancellationToken);
         await Console.Out.WriteAsync(SimulatedHints.Text(cluster, context, progress.Elapsed, Programs.Find("kubectl") is not null));
+    }
+
+    /// <summary>Starts the cluster, and leaves the user's kubeconfig alone.</summary>
+    /// <param name="prepare">Called when the folder exists, and is locked.</param>
+    public async Task<LocalCluster> StartAsync(Func<ClusterSpec, ClusterSpec> change, Action? prepare, CancellationToken cancellationToken)
+    {
+        var fresh = new SimulationSpec().ToCluster() with { ConsolePort = consolePort ?? LoopbackPorts.Free(1)[0] };
+        change(fresh).Validate(); // before a folder is created
+        using var _ = await SimulatedFolder.LockAsync(paths, time, cancellationToken);
+        var saved = ClusterSpec.Load(paths);
+        var wanted = change(saved ?? fresh);
+        var wasRunning = saved is not null && Open(saved).Process(SimulatedLayout.Host).IsRunning;
+        prepare?.Invoke();
+        try
+        {
+            return await StartAsync(wanted, cancellationToken);
+        }
+        catch (ClusterException) when (Differ(wanted, saved ?? fresh) && HasHostEnded())
+        {
+            await RestoreAsync(saved ?? wanted with { Simulation = fresh.Simulation }, wasRunning, cancellationToken);
+            throw;
+        }
     }
 
     private static bool Differ(ClusterSpec one, ClusterSpec other) => (one.Simulation, one.Nodes) != (other.Simulation, other.Nodes);

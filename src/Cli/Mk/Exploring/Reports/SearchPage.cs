@@ -1,12 +1,11 @@
 using MiniKube.Cli.Mk.Printing;
-using MiniKube.Machinery.Hosting;
 using MiniKube.Testing;
 using MiniKube.Testing.Exploring;
 using static MiniKube.Cli.Mk.Exploring.Reports.UserText;
 
 namespace MiniKube.Cli.Mk.Exploring.Reports;
 
-/// <summary>A search as a page that needs no other file and no script. Its style extends that of the drills' report.</summary>
+/// <summary>A search as a page that needs no other file and no script.</summary>
 internal sealed class SearchPage(SearchReport report)
 {
     private ExploreResult Result => report.Result;
@@ -18,19 +17,7 @@ internal sealed class SearchPage(SearchReport report)
         : Result.Findings.Count == 0 ? "No findings"
         : Report.Count(Result.Findings.Count, "finding");
 
-    public string Text() => $"""
-        <!doctype html>
-        {ReportFolder.Mark}
-        <html lang="en">
-        <meta charset="utf-8">
-        <meta name="viewport" content="width=device-width">
-        <link rel="icon" href="data:,">
-        <title>{Title} · {Markup(report.Program)} · mk explore</title>
-        <style>
-        {typeof(SearchPage).Assembly.ReadText("report.css")}
-        {typeof(SearchPage).Assembly.ReadText("search.css")}
-        </style>
-        <main>
+    public string Text() => PageFrame.Text(ReportFolder.Mark, $"{Title} · {report.Program} · mk explore", $"""
         <p class="quiet">mk explore · {Markup(report.Program)} · {report.StartedAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC</p>
         <h1 id="verdict" class="{(report.ExitCode == 0 ? "passed" : "failed")}">{Title}</h1>
         {(report.Error is { } error ? $"<pre class=\"problem\">{Markup(error)}</pre>{Logs(report.FailedRun, "log", "")}" : "")}
@@ -40,10 +27,7 @@ internal sealed class SearchPage(SearchReport report)
         {(Result.Steps is [] ? "" : GoodRun())}
         {Reservations()}
         {(report.HasResult ? Faults() : "")}
-        </main>
-        </html>
-
-        """;
+        """);
 
     private string Overview() => $"""
         <dl>

@@ -1,0 +1,133 @@
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Testing.Exploring;
+
+namespace MiniKube.Cli.Mk.Rehearsing;
+
+/// <summary>The objects of a cluster that place or count pods, after their <see cref="Redaction"/>.</summary>
+internal sealed class ClusterCopy(string source)
+{
+    /// <summary>A saved copy begins with this text. Its member <see cref="UnreadMember"/> lists the kinds that it lacks.</summary>
+    public const string Mark = """{"writtenBy": "mk rehearse", """, UnreadMember = "unread";
+
+    private const string Workloads = "their pods are not judged", Volumes = "pods with volumes are not judged";
+    private const string Devices = "pods with device claims are not judged", Admission = "pods that must be replaced are not judged";
+    private const int MaxFieldsNamed = 5;
+
+    /// <summary>The kinds in the order in which they are loaded, each with what follows if it cannot be read.</summary>
+    public static readonly (ResourceType Type, string Without)[] Kinds =
+    [
+        Row("v1", "Node", ""),
+        Row("v1", "Namespace", "affinities that select namespaces by label are ignored"),
+        Row("scheduling.k8s.io/v1", "PriorityClass", "priorities are taken from the pods"),
+        Row("node.k8s.io/v1", "RuntimeClass", "pods that name one are not judged"),
+        Row("v1", "ResourceQuota", Admission),
+        Row("v1", "LimitRange", Admission),
+        Row("v1", "Service", "new pods may be spread in another way"),
+        Row("policy/v1", "PodDisruptionBudget", "drains are not judged"),
+        Row("storage.k8s.io/v1", "StorageClass", Volumes),
+        Row("storage.k8s.io/v1", "CSIDriver", Volumes),
+        Row("storage.k8s.io/v1", "CSINode", Volumes),
+        Row("v1", "PersistentVolume", Volumes),
+        Row("v1", "PersistentVolumeClaim", Volumes),
+        Row("resource.k8s.io/v1", "DeviceClass", Devices),
+        Row("resource.k8s.io/v1", "ResourceSlice", Devices),
+        Row("resource.k8s.io/v1", "ResourceClaimTemplate", Devices),
+        Row("resource.k8s.io/v1", "ResourceClaim", Devices),
+        Row("apps/v1", "Deployment", "their ReplicaSets are judged instead"),
+        Row("apps/v1", "ReplicaSet", Workloads),
+        Row("apps/v1", "StatefulSet", Workloads),
+        Row("apps/v1", "DaemonSet", "their pods stay where they are"),
+        Row("batch/v1", "Job", Workloads),
+        Row("v1", "ReplicationController", Workloads),
+        Row("v1", "Pod", ""),
+    ];
+
+    private readonly Dictionary<ResourceType, Dictionary<string, string>> _objects = Kinds.ToDictionary(kind => kind.Type,
+        _ => new Dictionary<string, string>(StringComparer.Ordinal));
+    private readonly Dictionary<string, Node> _nodes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _placements = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _unknownFields = new(StringComparer.Ordinal);
+
+    /// <summary>The context or the files.</summary>
+    public string Source => source;
+
+    /// <summary>The kinds that the cluster may have, and the copy lacks.</summary>
+    public SortedSet<string> Unread { get; } = new(StringComparer.Ordinal);
+
+    public List<string> Remarks { get; } = [];
+
+    public IReadOnlyCollection<Node> Nodes => _nodes.Values;
+
+    /// <summary>By the key of each pod, its node. That is empty if it has none.</summary>
+    public IReadOnlyDictionary<string, string> Placements => _placements;
+
+    /// <summary>One line of JSON for each object.</summary>
+    public IEnumerable<string> Objects => Kinds.SelectMany(kind => _objects[kind.Type].Values);
+
+    /// <summary>The row of an object of any version; null if its kind is not copied.</summary>
+    public static ResourceType? TypeOf(JsonObject item)
+    {
+        var (group, kind) = ($"{item["apiVersion"]}".Split('/') is [var named, _] ? named : "", $"{item["kind"]}");
+        return Kinds.Select(row => row.Type).FirstOrDefault(type => type.Kind == kind && type.Group == group);
+    }
+
+    public bool Has(string kind) => _objects.Any(objects => objects.Key.Kind == kind && objects.Value.Count > 0);
+
+    /// <exception cref="CommandException">The object is malformed.</exception>
+    public void Add(ResourceType type, JsonObject item)
+    {
+        var name = (item["metadata"] as JsonObject)?["name"]?.ToString();
+        var ns = type.Namespaced ? (item["metadata"] as JsonObject)?["namespace"]?.ToString() : "";
+        if (name is null or "" || (type.Namespaced && ns is null or "") || $"{ns}{name}".Any(c => c == '/' || char.IsControl(c)))
+            throw new CommandException($"{source} has a {type.Kind} without a valid name or namespace, so it is not the dump of a cluster");
+        (item["apiVersion"], item["kind"]) = (type.ApiVersion, type.Kind);
+        Redaction.Apply(item);
+        var (key, decoded) = ($"{ns}/{name}".TrimStart('/'), Decode(type, item, name));
+        _unknownFields.UnionWith(decoded.Problems.Select(problem => problem.Replace("unknown field", type.Kind, StringComparison.Ordinal)));
+        _objects[type][key] = decoded.Object.ToJsonString();
+        if (type.Kind == "Node") _nodes[key] = ApiJson.FromDocument<Node>(decoded.Object);
+        if (type.Kind == "Pod") _placements[key] = ApiJson.FromDocument<Pod>(decoded.Object).Spec?.NodeName ?? "";
+    }
+
+    /// <summary>What a reader must know about the copy.</summary>
+    public IEnumerable<string> Notes()
+    {
+        foreach (var kinds in Kinds.Where(kind => Unread.Contains(kind.Type.Kind)).GroupBy(kind => kind.Without, StringComparer.Ordinal))
+            yield return $"The copy lacks {string.Join(", ", kinds.Select(kind => kind.Type.GroupResource))}, so {kinds.Key}.";
+        foreach (var remark in Remarks) yield return remark;
+        if (_placements.Values.Count(node => node.Length > 0 && !_nodes.ContainsKey(node)) is > 0 and var astray)
+            yield return $"Left out, because the copy lacks their nodes: {Report.Count(astray, "pod")}.";
+        if (_unknownFields.Count == 0) yield break;
+        yield return $"Fields that Kubernetes 1.36 lacks are ignored: {string.Join(", ", _unknownFields.Take(MaxFieldsNamed))}"
+            + (_unknownFields.Count > MaxFieldsNamed ? ", and more." : ".");
+    }
+
+    /// <summary>The copy as a List, which <c>-f</c> reads.</summary>
+    public string Text() => $$"""
+        {{Mark}}"{{UnreadMember}}": [{{string.Join(", ", Unread.Select(kind => $"\"{kind}\""))}}],
+        "apiVersion": "v1", "kind": "List", "items": [
+        {{string.Join(",\n", Objects)}}
+        ]}
+
+        """;
+
+    private static (ResourceType, string) Row(string apiVersion, string kind, string without) =>
+        (BuiltInResources.ForKind(apiVersion, kind)!, without);
+
+    private Decoded Decode(ResourceType type, JsonObject item, string name)
+    {
+        try
+        {
+            return StrictDecoder.Decode(item, type.Schema!);
+        }
+        catch (DecodeException e)
+        {
+            throw new CommandException($"{source}: {type.Kind} {name}: {e.Message}");
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using System.Text.Json;
+
+namespace MiniKube.Cli.Mk.Rehearsing;
+
+/// <summary>The files that a rehearsal writes. Only a file that an earlier rehearsal has written is ever replaced.</summary>
+internal sealed class RehearsalFiles(string folder, string? savedCopy)
+{
+    private const string JsonMark = $"\"writtenBy\": \"{RehearsalReport.Writer}\"";
+    private const int MaxMarkEnd = 300;
+
+    public string Page => Path.Combine(folder, "report.html");
+
+    public string Json => Path.Combine(folder, "report.json");
+
+    /// <summary>The state folder of <c>--keep</c>.</summary>
+    public string Cluster => Path.GetFullPath(Path.Combine(folder, "cluster"));
+
+    /// <summary>Deletes earlier reports, so that they cannot pass for those of a rehearsal that fails.</summary>
+    /// <exception cref="CommandException">Another file has the name of a report, or of the saved copy.</exception>
+    public void Prepare()
+    {
+        if (savedCopy is not null && Path.Exists(savedCopy) && !Begins(savedCopy, ClusterCopy.Mark))
+            throw new CommandException($"{savedCopy} is not a copy that mk rehearse has saved; choose another name for --save");
+        if (File.Exists(folder)) throw new CommandException($"{folder} is a file; choose another --output-dir");
+        foreach (var (file, mark) in new[] { (Page, RehearsalPage.Mark), (Json, JsonMark) })
+        {
+            if (savedCopy is not null && Path.GetFullPath(savedCopy) == Path.GetFullPath(file))
+                throw new CommandException($"{file} is the name of a report; choose another name for --save");
+            if (Path.Exists(file) && (!Begins(file, mark) || Begins(file, ClusterCopy.Mark)))
+                throw new CommandException($"{file} is not the report of an earlier rehearsal; move it, or choose another --output-dir");
+            if (File.Exists(file)) File.Delete(file);
+        }
+    }
+
+    /// <summary>An earlier copy stays whole until the new one is.</summary>
+    public void Save(ClusterCopy copy)
+    {
+        if (savedCopy is null) return;
+        var suffix = $".{Guid.NewGuid():N}";
+        var temporary = savedCopy + suffix;
+        try
+        {
+            File.WriteAllText(temporary, copy.Text());
+            File.Move(temporary, savedCopy, overwrite: true);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            if (File.Exists(temporary)) File.Delete(temporary);
+            throw new CommandException($"--save: {e.Message.Replace(suffix, "", StringComparison.Ordinal)}");
+        }
+    }
+
+    public void Write(RehearsalReport report)
+    {
+        Directory.CreateDirectory(folder);
+        File.WriteAllText(Page, new RehearsalPage(report).Text());
+        File.WriteAllText(Json, JsonSerializer.Serialize(report, RehearsalReportJson.Default.RehearsalReport) + "\n");
+    }
+
+    private static bool Begins(string file, string mark)
+    {
+        if (new FileInfo(file) is not { Exists: true, LinkTarget: null, Length: > 0 }) return false;
+        using var reader = File.OpenText(file);
+        var start = new char[MaxMarkEnd];
+        return start.AsSpan(0, reader.ReadBlock(start)).Contains(mark, StringComparison.Ordinal);
+    }
+}
