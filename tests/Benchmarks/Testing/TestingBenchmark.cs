@@ -20,7 +20,8 @@ internal static class TestingBenchmark
         var mk = Path.Combine(Path.GetDirectoryName(host) ?? "/", "mk");
         await ProgramVersion.PrintAsync("host", host, "mk-testing-host");
         ProgramForm.Print(host, "host");
-        if (options.Parts.Any(part => part is "explore" or "up" or "get" or "large")) await ProgramVersion.OfAsync("host", mk);
+        if (options.Parts.Any(part => part is "explore" or "rehearse" or "up" or "get" or "large"))
+            await ProgramVersion.OfAsync("host", mk);
         if (options.Kubectl.Length > 0) await ProgramVersion.PrintAsync("kubectl", options.Kubectl, "Client Version");
         if (options.Peer.Length > 0) await ProgramVersion.PrintAsync("peer", options.Peer);
         if (options.Peer.Length > 0 || options.Etcd is not null) await ProgramVersion.PrintAsync("etcd", etcd);
@@ -33,6 +34,7 @@ internal static class TestingBenchmark
             if (options.Parts.Contains("further")) await FurtherAsync(host).WaitAsync(Scratch.Interrupted);
             if (options.Parts.Contains("search")) await SearchAsync(host).WaitAsync(Scratch.Interrupted);
             if (options.Parts.Contains("explore")) await new ExploreMeasurement().RunAsync(mk, options.Explore, folder);
+            if (options.Parts.Contains("rehearse")) await RehearsalMeasurement.RunAsync(mk, folder);
             var commands = new CommandMeasurement(mk, options.Rounds, Path.Combine(folder, "small"));
             if (options.Parts.Contains("up")) await commands.UpAsync(peer);
             if (options.Parts.Contains("get")) await commands.GetAsync(options.Kubectl);

@@ -5,7 +5,7 @@ namespace MiniKube.Benchmarks.Testing;
 /// <summary>The options of <c>mk bench testing</c>.</summary>
 internal sealed record TestingBenchmarkOptions : IBenchmarkOptions
 {
-    private static readonly string[] AllParts = ["first", "further", "search", "explore", "up", "get", "large"];
+    private static readonly string[] AllParts = ["first", "further", "search", "explore", "rehearse", "up", "get", "large"];
 
     [Flag("only", "What to measure.")]
     public IReadOnlyList<string> Parts { get; init; } = AllParts;
@@ -34,7 +34,7 @@ internal sealed record TestingBenchmarkOptions : IBenchmarkOptions
     [Flag("bundle", ProgramForm.BundleHelp)]
     public string Bundle { get; init; } = ProgramForm.DefaultBundle;
 
-    [Flag("host", "The path of mk-testing-host. The parts explore, up, get and large run the mk in the same folder.")]
+    [Flag("host", "The path of mk-testing-host. The parts from explore on run the mk in the same folder.")]
     public string Host { get => field ?? $"{Bundle}/mk-testing-host"; init; }
 
     public string? Validate() => this switch
