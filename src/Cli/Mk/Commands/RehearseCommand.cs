@@ -51,12 +51,13 @@ internal sealed class RehearseCommand(TimeProvider time)
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
         var files = new RehearsalFiles(result.GetValue(_output) ?? "mk-rehearse", result.GetValue(_save));
-        files.Prepare();
+        files.Check();
         using var kept = result.GetValue(_keep) ? new KeptCopy(files.Cluster, time) : null;
         List<string> notes = [];
         var changes = result.GetValue(_changes) is [_, ..] manifests ? CopyReader.ReadChanges(manifests, notes) : [];
         var copy = await ReadAsync(result, cancellationToken);
         var faults = FaultPlan.For(copy, result.GetValue(_losses) ?? [], result.GetValue(_drain), notes);
+        files.CreateFolder();
         files.Save(copy);
 
         var request = new RehearsalRequest(faults, [.. copy.Unread], copy.Objects.Count(), changes.Count, kept?.Seed);
@@ -98,8 +99,8 @@ internal sealed class RehearseCommand(TimeProvider time)
 
             outcomes.Add(outcome);
             var harmed = outcome.Verdicts.Count(verdict => verdict.Harm > Harm.NotJudged);
-            if (outcome.Fault == FaultOutcome.OfChange) total++;
-            progress.Step(outcomes.Count, total, $"  [{outcomes.Count}/{total}] {outcome.Fault}: {Report.Count(harmed, "workload")} harmed",
+            var done = outcomes.Count(tried => tried.Fault != FaultOutcome.OfChange);
+            progress.Step(done, total, $"  [{done}/{total}] {outcome.Fault}: {Report.Count(harmed, "workload")} harmed",
                 isWorthKeeping: false);
         }
 

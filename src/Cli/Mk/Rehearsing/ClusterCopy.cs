@@ -11,18 +11,18 @@ namespace MiniKube.Cli.Mk.Rehearsing;
 /// <summary>The objects of a cluster that place or count pods, after their <see cref="Redaction"/>.</summary>
 internal sealed class ClusterCopy(string source)
 {
-    /// <summary>A saved copy begins with this text. Its member <see cref="UnreadMember"/> lists the kinds that it lacks.</summary>
-    public const string Mark = """{"writtenBy": "mk rehearse", """, UnreadMember = "unread";
+    /// <summary>A saved copy begins with this text. Two more members have <see cref="Unread"/> and <see cref="Remarks"/>.</summary>
+    public const string Mark = """{"writtenBy": "mk rehearse", """, UnreadMember = "unread", RemarksMember = "remarks";
 
     private const string Workloads = "their pods are not judged", Volumes = "pods with volumes are not judged";
-    private const string Devices = "pods with device claims are not judged", Admission = "pods that must be replaced are not judged";
+    private const string Devices = "pods with device claims are not judged", Admission = "it is not judged whether new pods are admitted";
     private const int MaxFieldsNamed = 5;
 
     /// <summary>The kinds in the order in which they are loaded, each with what follows if it cannot be read.</summary>
     public static readonly (ResourceType Type, string Without)[] Kinds =
     [
         Row("v1", "Node", ""),
-        Row("v1", "Namespace", "affinities that select namespaces by label are ignored"),
+        Row("v1", "Namespace", "pods whose affinities select namespaces by label are not judged"),
         Row("scheduling.k8s.io/v1", "PriorityClass", "priorities are taken from the pods"),
         Row("node.k8s.io/v1", "RuntimeClass", "pods that name one are not judged"),
         Row("v1", "ResourceQuota", Admission),
@@ -66,8 +66,11 @@ internal sealed class ClusterCopy(string source)
     /// <summary>By the key of each pod, its node. That is empty if it has none.</summary>
     public IReadOnlyDictionary<string, string> Placements => _placements;
 
-    /// <summary>One line of JSON for each object.</summary>
-    public IEnumerable<string> Objects => Kinds.SelectMany(kind => _objects[kind.Type].Values);
+    public bool HasCsiVolumes { get; private set; }
+
+    /// <summary>One line of JSON for each object. Without their ReplicaSets, Deployments would create all their pods again.</summary>
+    public IEnumerable<string> Objects =>
+        Kinds.Where(kind => kind.Type.Kind != "Deployment" || Has("ReplicaSet")).SelectMany(kind => _objects[kind.Type].Values);
 
     /// <summary>The row of an object of any version; null if its kind is not copied.</summary>
     public static ResourceType? TypeOf(JsonObject item)
@@ -90,6 +93,7 @@ internal sealed class ClusterCopy(string source)
         var (key, decoded) = ($"{ns}/{name}".TrimStart('/'), Decode(type, item, name));
         _unknownFields.UnionWith(decoded.Problems.Select(problem => problem.Replace("unknown field", type.Kind, StringComparison.Ordinal)));
         _objects[type][key] = decoded.Object.ToJsonString();
+        HasCsiVolumes |= type.Kind == "PersistentVolume" && ApiJson.FromDocument<PersistentVolume>(decoded.Object).Spec?.Csi is not null;
         if (type.Kind == "Node") _nodes[key] = ApiJson.FromDocument<Node>(decoded.Object);
         if (type.Kind == "Pod") _placements[key] = ApiJson.FromDocument<Pod>(decoded.Object).Spec?.NodeName ?? "";
     }
@@ -109,12 +113,14 @@ internal sealed class ClusterCopy(string source)
 
     /// <summary>The copy as a List, which <c>-f</c> reads.</summary>
     public string Text() => $$"""
-        {{Mark}}"{{UnreadMember}}": [{{string.Join(", ", Unread.Select(kind => $"\"{kind}\""))}}],
+        {{Mark}}"{{UnreadMember}}": {{Json(Unread)}}, "{{RemarksMember}}": {{Json(Remarks)}},
         "apiVersion": "v1", "kind": "List", "items": [
         {{string.Join(",\n", Objects)}}
         ]}
 
         """;
+
+    private static string Json(IEnumerable<string> texts) => new JsonArray([.. texts.Select(text => (JsonNode)text)]).ToJsonString();
 
     private static (ResourceType, string) Row(string apiVersion, string kind, string without) =>
         (BuiltInResources.ForKind(apiVersion, kind)!, without);

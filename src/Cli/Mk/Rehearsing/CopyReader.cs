@@ -11,7 +11,7 @@ namespace MiniKube.Cli.Mk.Rehearsing;
 /// <summary>Makes the copy of a live cluster or a dump. Every mistake in the input is a <see cref="CommandException"/>.</summary>
 internal static class CopyReader
 {
-    private const string WholeDump = "`kubectl get nodes,all,pdb,pvc,pv -A -o yaml`";
+    private const string WholeDump = "`kubectl get nodes,ns,all,pdb,pc,pvc,pv,sc,csinodes,csidrivers,quota,limits -A -o yaml`";
 
     /// <summary>What <c>kubectl cluster-info dump</c> writes, of the kinds that are copied.</summary>
     private static readonly string[] ClusterInfoKinds =
@@ -45,22 +45,17 @@ internal static class CopyReader
         var isSaved = false;
         foreach (var (file, document) in Documents(sources))
         {
-            if (document is JsonObject list && list[ClusterCopy.UnreadMember] is JsonArray unread && (isSaved = true))
+            if (document is JsonObject list && list[ClusterCopy.UnreadMember] is JsonArray unread)
+            {
+                isSaved = true;
                 copy.Unread.UnionWith(ClusterCopy.Kinds.Select(kind => kind.Type.Kind).Intersect(unread.Select(kind => $"{kind}")));
+                copy.Remarks.AddRange((list[ClusterCopy.RemarksMember] as JsonArray ?? []).Select(remark => $"{remark}"));
+            }
+
             foreach (var item in Objects(file, document)) Add(copy, item);
         }
 
-        if (sources.Any(IsClusterInfo))
-        {
-            copy.Unread.UnionWith(ClusterCopy.Kinds.Select(kind => kind.Type.Kind).Except(ClusterInfoKinds).Where(kind => !copy.Has(kind)));
-            copy.Remarks.Add(
-                "Without --all-namespaces, kubectl cluster-info dump leaves out pods, and the room that they take seems free.");
-        }
-        else if (!isSaved && !copy.Has("PodDisruptionBudget"))
-        {
-            copy.Remarks.Add("The dump has no PodDisruptionBudgets. If the cluster has some, they may block a drain.");
-        }
-
+        if (!isSaved) NoteMissingKinds(copy, sources.Any(IsClusterInfo));
         return Checked(copy, $"; make the dump with {WholeDump}");
     }
 
@@ -86,6 +81,20 @@ internal static class CopyReader
         }
 
         return [.. all[true].OrderBy(change => Array.FindIndex(ClusterCopy.Kinds, kind => kind.Type == ClusterCopy.TypeOf(change)))];
+    }
+
+    /// <summary>A dump does not say which kinds were asked for, so an absent kind is only known to be missing if others imply it.</summary>
+    private static void NoteMissingKinds(ClusterCopy copy, bool isClusterInfo)
+    {
+        List<string> expected = ["Namespace"];
+        if (copy.Has("Deployment")) expected.Add("ReplicaSet");
+        if (copy.HasCsiVolumes) expected.Add("CSINode");
+        if (isClusterInfo) expected.AddRange(ClusterCopy.Kinds.Select(kind => kind.Type.Kind).Except(ClusterInfoKinds));
+        copy.Unread.UnionWith(expected.Where(kind => !copy.Has(kind)));
+        if (isClusterInfo)
+            copy.Remarks.Add("If the dump was made without --all-namespaces, it lacks pods, and the room that they take seems free.");
+        else if (Array.FindAll(["PodDisruptionBudget", "ResourceQuota", "LimitRange"], kind => !copy.Has(kind)) is [_, ..] absent)
+            copy.Remarks.Add($"The dump has no {string.Join(" and no ", absent)}. The verdicts assume that the cluster has none.");
     }
 
     private static async Task ListAsync(ApiSession session, ResourceType type, ClusterCopy copy, CancellationToken cancellationToken)

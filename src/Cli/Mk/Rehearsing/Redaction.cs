@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.Cli.Mk.Rehearsing;
 
@@ -23,6 +22,15 @@ internal static class Redaction
     private static readonly string[] Contents =
         ["configMap", "secret", "projected", "downwardAPI", "csi", "flexVolume", "gitRepo", "image"];
 
+    /// <summary>The beginnings of the annotations that the scheduler, the controllers and admission read.</summary>
+    private static readonly string[] Annotations =
+    [
+        "pv.kubernetes.io/", "volume.kubernetes.io/", "volume.beta.kubernetes.io/storage-", "storageclass.kubernetes.io/",
+        "storageclass.beta.kubernetes.io/", "storage.alpha.kubernetes.io/", "resource.kubernetes.io/", "scheduler.alpha.kubernetes.io/",
+        "deployment.kubernetes.io/", "controller.kubernetes.io/", "batch.kubernetes.io/", "kubernetes.io/config.",
+        "kubectl.kubernetes.io/restartedAt",
+    ];
+
     public static void Apply(JsonNode? node)
     {
         if (node is JsonArray items)
@@ -34,21 +42,18 @@ internal static class Redaction
         foreach (var (name, value) in members.ToList())
         {
             if (Dropped.Contains(name)) members.Remove(name);
-            else if (name == "annotations" && value is JsonObject annotations) KeepOnlyThoseOfKubernetes(annotations);
+            else if (name == "annotations" && value is JsonObject annotations) KeepOnlyThoseInUse(annotations);
             else if (name == "volumes" && value is JsonArray volumes)
                 volumes.RemoveAll(v => v is JsonObject o && Contents.Any(o.ContainsKey));
             if (!Maps.Contains(name)) Apply(members[name]);
         }
     }
 
-    /// <summary>Some of them bind volumes, or mark a default class. Those of kubectl quote the object or a command line.</summary>
-    private static void KeepOnlyThoseOfKubernetes(JsonObject annotations)
+    private static void KeepOnlyThoseInUse(JsonObject annotations)
     {
         foreach (var (key, _) in annotations.ToList())
         {
-            if (!key.Contains("kubernetes.io/", StringComparison.Ordinal)
-                || key is WellKnownLabels.LastApplied or "kubernetes.io/change-cause")
-                annotations.Remove(key);
+            if (!Annotations.Any(start => key.StartsWith(start, StringComparison.Ordinal))) annotations.Remove(key);
         }
     }
 }

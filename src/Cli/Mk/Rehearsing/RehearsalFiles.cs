@@ -15,9 +15,8 @@ internal sealed class RehearsalFiles(string folder, string? savedCopy)
     /// <summary>The state folder of <c>--keep</c>.</summary>
     public string Cluster => Path.GetFullPath(Path.Combine(folder, "cluster"));
 
-    /// <summary>Deletes earlier reports, so that they cannot pass for those of a rehearsal that fails.</summary>
     /// <exception cref="CommandException">Another file has the name of a report, or of the saved copy.</exception>
-    public void Prepare()
+    public void Check()
     {
         if (savedCopy is not null && Path.Exists(savedCopy) && !Begins(savedCopy, ClusterCopy.Mark))
             throw new CommandException($"{savedCopy} is not a copy that mk rehearse has saved; choose another name for --save");
@@ -28,7 +27,20 @@ internal sealed class RehearsalFiles(string folder, string? savedCopy)
                 throw new CommandException($"{file} is the name of a report; choose another name for --save");
             if (Path.Exists(file) && (!Begins(file, mark) || Begins(file, ClusterCopy.Mark)))
                 throw new CommandException($"{file} is not the report of an earlier rehearsal; move it, or choose another --output-dir");
-            if (File.Exists(file)) File.Delete(file);
+        }
+    }
+
+    /// <exception cref="CommandException">The reports could not be written there.</exception>
+    public void CreateFolder()
+    {
+        try
+        {
+            Directory.CreateDirectory(folder);
+            File.Create(Path.Combine(folder, $".{Guid.NewGuid():N}"), 1, FileOptions.DeleteOnClose).Dispose();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new CommandException($"cannot write to the folder \"{folder}\"; choose another --output-dir");
         }
     }
 
@@ -52,7 +64,6 @@ internal sealed class RehearsalFiles(string folder, string? savedCopy)
 
     public void Write(RehearsalReport report)
     {
-        Directory.CreateDirectory(folder);
         File.WriteAllText(Page, new RehearsalPage(report).Text());
         File.WriteAllText(Json, JsonSerializer.Serialize(report, RehearsalReportJson.Default.RehearsalReport) + "\n");
     }

@@ -34,7 +34,7 @@ internal sealed class RehearsalPage(RehearsalReport report)
             {string.Concat(rows)}</table></div>
             <p class="legend"><b class="Down">down</b> until somebody acts <b class="BlocksDrain">block</b> blocks the drain
             <b class="Degraded">2/3</b> degraded <b class="Outage">gap</b> down for a while <b class="NotJudged">?</b> not judged
-            <b>*</b> at risk, or may end in another way. An empty cell is unharmed.</p>
+            <b>*</b> at risk, or may differ. Empty: unharmed.</p>
             """;
     }
 

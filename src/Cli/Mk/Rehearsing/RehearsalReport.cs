@@ -46,11 +46,19 @@ internal sealed record RehearsalReport(string Source, IReadOnlyList<string> Work
     [JsonIgnore]
     public string Title => Findings.Count == 0 ? "No findings" : Report.Count(Findings.Count, "finding");
 
+    /// <summary>Each workload counts once, with its worst verdict.</summary>
     [JsonIgnore]
-    public string Totals => $"{Report.Count(Outcomes.Count(outcome => outcome.Fault != FaultOutcome.OfChange), "fault")} tried on "
-        + $"{Report.Count(Workloads.Count, "workload")}: {Count(Findings)} with findings, "
-        + (NotJudged.Count > 0 ? $"{Count(NotJudged)} not judged in some faults, " : "")
-        + (AtRisk.Count > 0 ? $"{Count(AtRisk)} at risk in some faults, " : "") + $"{Unharmed.Count} unharmed by all.";
+    public string Totals
+    {
+        get
+        {
+            var worst = Findings.Concat(NotJudged).Concat(AtRisk).Select(finding => finding.Worst).DistinctBy(verdict => verdict.Workload);
+            var counts = worst.CountBy(v => v.Harm > Harm.NotJudged ? "with findings" : v.Summary, StringComparer.Ordinal);
+            return $"{Report.Count(Outcomes.Count(outcome => outcome.Fault != FaultOutcome.OfChange), "fault")} tried on "
+                + $"{Report.Count(Workloads.Count, "workload")}: {string.Concat(counts.Select(count => $"{count.Value} {count.Key}, "))}"
+                + $"{Unharmed.Count} unharmed by all.";
+        }
+    }
 
     /// <summary>For the terminal.</summary>
     public string Text()
@@ -76,8 +84,6 @@ internal sealed record RehearsalReport(string Source, IReadOnlyList<string> Work
 
         void Line(string line) => text.Append(TerminalText.Line(line)).Append('\n');
     }
-
-    private static int Count(IEnumerable<RehearsalFinding> findings) => findings.DistinctBy(finding => finding.Worst.Workload).Count();
 
     private static string Listed(IReadOnlyList<string> faults) =>
         faults.Count <= MaxListed + 1

@@ -22,12 +22,14 @@ internal static class Changes
         var change = JsonNode.Parse(document)!.AsObject();
         var type = BuiltInResources.ForKind((string)change["apiVersion"]!, (string)change["kind"]!)!;
         var (ns, name) = ((string?)change["metadata"]!["namespace"], (string)change["metadata"]!["name"]!);
+        var problem = "";
         try
         {
             var present = await client.Raw.SendAsync(HttpMethod.Get, type.Path(ns, name), default, null, Json, cancellationToken);
             var (method, path, contentType) = present.IsSuccess
                 ? (HttpMethod.Patch, type.Path(ns, name), "application/strategic-merge-patch+json")
                 : (HttpMethod.Post, type.Path(ns), Json);
+            if (!present.IsSuccess) problem = " is not in the copy, and cannot be created";
             if (!present.IsSuccess && type.Kind == "Node") Simulate(change);
             if (change["spec"] is JsonObject spec) Adapt(spec, present.IsSuccess ? JsonNode.Parse(present.Body)!["spec"] : null);
             var body = Encoding.UTF8.GetBytes(change.ToJsonString());
@@ -35,7 +37,7 @@ internal static class Changes
         }
         catch (StatusException e)
         {
-            throw new ClusterException($"--apply: {type.Kind} {$"{ns}/{name}".TrimStart('/')}: {e.Message}");
+            throw new ClusterException($"--apply: {type.Kind} {$"{ns}/{name}".TrimStart('/')}{problem}: {e.Message}");
         }
     }
 

@@ -20,8 +20,9 @@ namespace MiniKube.Testing.Host.Rehearsing;
 /// </summary>
 internal sealed class CopyCluster : IAsyncDisposable
 {
-    /// <summary>How many quiet periods in a row count as rest: if pods are missing, and if a component seems to have work left.</summary>
-    public const int Patient = 10, VeryPatient = 250;
+    /// <summary>How many quiet periods in a row count as rest: if pods are missing, if a retry may still bring them back, and if a
+    /// component seems to have work left.</summary>
+    public const int Patient = 10, AwaitingRetry = 50, VeryPatient = 250;
 
     private static readonly RestRequest QuietPeriod = new() { QuietSeconds = 0.03, TimeoutSeconds = 600 };
     private static readonly TimeSpan Never = TimeSpan.FromDays(1);
@@ -131,10 +132,10 @@ internal sealed class CopyCluster : IAsyncDisposable
         foreach (var node in revived) await Simulator.WaitForNodeAsync(node, isAlive: true, cancellationToken);
     }
 
-    /// <summary>Waits for rest. The state says whether work is left, so a slow machine delays the result and does not change it.</summary>
+    /// <summary>Waits for rest. The state shows most work that is left. For the rest, the quiet periods are stretched under load.</summary>
     /// <param name="serving">The number of pods that serve if all is well. With fewer, the wait is more patient.</param>
     /// <exception cref="ClusterException">The cluster does not come to rest.</exception>
-    public async Task<Moment> RestAsync(int serving, CancellationToken cancellationToken)
+    public async Task<Moment> RestAsync(int serving, CancellationToken cancellationToken, int patience = Patient)
     {
         var (sequence, quiet, needed) = (-1L, 0, 0);
         Moment? moment = null;
@@ -146,7 +147,8 @@ internal sealed class CopyCluster : IAsyncDisposable
             if (rest.Sequence != sequence || moment is null)
             {
                 (moment, sequence, quiet) = (await Moment.ReadAsync(Store, cancellationToken), rest.Sequence, 0);
-                needed = !_stuck.IsSupersetOf(moment.Outstanding()) ? VeryPatient : moment.Serving < serving ? Patient : 1;
+                needed = !_stuck.IsSupersetOf(moment.Outstanding()) ? VeryPatient
+                    : moment.Serving < serving || (serving > 0 && moment.Pods.Exists(Moment.IsUnplaced)) ? patience : 1;
             }
 
             quiet++;

@@ -1,5 +1,7 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Machinery.Api.Types.Nodes;
@@ -23,15 +25,23 @@ internal sealed record CopyGaps
 
     private HashSet<string> UnattachedDrivers { get; init; } = [];
 
+    /// <summary>The workloads whose copied pods have more containers than their template. Pods that are made in the copy do not.</summary>
+    private HashSet<string> Injected { get; init; } = [];
+
+    private bool TracksCapacity { get; init; }
+
     private bool HasDevices { get; init; }
 
     private bool HasNodeAutoscaler { get; init; }
 
+    /// <param name="copy">As it was loaded.</param>
     public static async Task<CopyGaps> ReadAsync(CopyStore store, Moment copy, CancellationToken cancellationToken) => new()
     {
         RuntimeClasses = [.. (await store.ListAsync<RuntimeClass>(cancellationToken)).Select(runtime => runtime.Name)],
         UnattachedDrivers =
             [.. (await store.ListAsync<CSIDriver>(cancellationToken)).Where(d => d.Spec?.AttachRequired == false).Select(d => d.Name)],
+        Injected = [.. copy.Pods.Where(pod => Containers(pod.Spec) > Containers(TemplateOf(copy.OwnerOf(pod)))).Select(copy.WorkloadOf)],
+        TracksCapacity = (await store.ListAsync<CSIDriver>(cancellationToken)).Exists(driver => driver.Spec?.StorageCapacity == true),
         HasDevices = (await store.ListAsync<ResourceSlice>(cancellationToken)).Count > 0
             && (await store.ListAsync<DeviceClass>(cancellationToken)).Count > 0
             && (await store.ListAsync<ResourceClaim>(cancellationToken)).Count > 0,
@@ -57,17 +67,37 @@ internal sealed record CopyGaps
             return "It needs a new node, and the copy lacks the node autoscaler";
         if (replacements.Exists(pod => pod.Spec?.SchedulingGates is { Count: > 0 }))
             return "Nothing in the copy opens its scheduling gates";
-        if (verdict.Harm != Harm.Unharmed) return null;
+        if (verdict.Harm != Harm.Unharmed && verdict is not { Harm: Harm.Outage, After: > 0 }) return null;
+        if (TracksCapacity && replacements.Exists(pod => pod.Spec?.Volumes?.Any(volume => volume.Ephemeral is not null) == true))
+            return "It needs a new volume, and the copy lacks the capacity of the storage";
         string[] needed =
         [
             "ResourceQuota", "LimitRange", .. fault.IsDrain ? ["PodDisruptionBudget"] : Array.Empty<string>(),
             .. touched.Exists(pod => PodClaim.Of(pod).Count > 0) ? VolumeKinds : [],
+            .. touched.Exists(SelectsNamespaces) ? ["Namespace"] : Array.Empty<string>(),
         ];
         if (needed.Intersect(Unread, StringComparer.Ordinal).FirstOrDefault() is { } kind) return $"The copy lacks the kind {kind}";
-        return replacements.Count > 0 && !touched.TrueForAll(pod => replacements.Exists(other => ShapeOf(other) == ShapeOf(pod)))
+        var shapes = replacements.Select(ShapeOf).ToHashSet(StringComparer.Ordinal);
+        return Injected.Contains(verdict.Workload) || (shapes.Count > 0 && !shapes.IsSupersetOf(touched.Select(ShapeOf)))
             ? "Its pods differ from their template, so a webhook or an autoscaler may change new ones too"
             : null;
     }
+
+    private static int? Containers(PodSpec? spec) => spec?.Containers?.Count + (spec?.InitContainers?.Count ?? 0);
+
+    private static PodSpec? TemplateOf(IKubeObject? owner) => (owner switch
+    {
+        ReplicaSet set => set.Spec?.Template,
+        StatefulSet set => set.Spec?.Template,
+        ReplicationController set => set.Spec?.Template,
+        Job job => job.Spec?.Template,
+        _ => null,
+    })?.Spec;
+
+    private static bool SelectsNamespaces(Pod pod) =>
+        (pod.Spec?.Affinity?.PodAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [])
+        .Concat(pod.Spec?.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [])
+        .Any(term => term.NamespaceSelector is not null);
 
     /// <summary>What decides where a pod fits.</summary>
     private static string ShapeOf(Pod pod) => string.Join(' ', (IEnumerable<object?>)

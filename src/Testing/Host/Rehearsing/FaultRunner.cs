@@ -46,6 +46,8 @@ internal sealed class FaultRunner(CopyCluster cluster, TimeProvider time)
         }
 
         var after = evictions.Count == 0 ? tainted : await cluster.RestAsync(before.Serving, cancellationToken);
+        if (RefusalsAfter(sequence).Count > 0)
+            after = await cluster.RestAsync(before.Serving, cancellationToken, CopyCluster.AwaitingRetry);
         var refusals = RefusalsAfter(sequence);
         await cluster.RestoreAsync(lost.Select(node => node.Name), cancellationToken);
         return new(fault, before, after, after) { Evictions = evictions, Refusals = refusals, LosesControlPlane = losesControlPlane };
@@ -76,14 +78,20 @@ internal sealed class FaultRunner(CopyCluster cluster, TimeProvider time)
         }
 
         await CordonAsync(node.Name, node.Spec?.Unschedulable == true, cancellationToken);
-        var after = during.Serving < before.Serving ? await cluster.RestAsync(int.MaxValue, cancellationToken) : during;
+        var after = IsShort(during) ? await cluster.RestAsync(int.MaxValue, cancellationToken) : during;
+        if (IsShort(after)) after = await cluster.RestAsync(int.MaxValue, cancellationToken, CopyCluster.AwaitingRetry);
         return new(fault, before, during, after) { Blocked = blocked, Refusals = RefusalsAfter(sequence) };
+
+        bool IsShort(Moment moment) =>
+            before.Workloads.Any(pods => moment.Workloads[pods.Key].Count(moment.Serves) < pods.Count(before.Serves));
     }
+
+    public static bool IsOfControlPlane(KubeNode node) => node.Labels.ContainsKey(ControlPlaneRole);
 
     /// <summary>From three nodes on, each is taken to have a member of etcd.</summary>
     private static bool LosesControlPlane(Moment before, List<KubeNode> lost)
     {
-        var all = before.Nodes.Values.Where(node => node.Labels.ContainsKey(ControlPlaneRole)).ToList();
+        var all = before.Nodes.Values.Where(IsOfControlPlane).ToList();
         var left = all.Count(node => node.IsReady && !lost.Contains(node));
         return lost.Exists(all.Contains) && (all.Count < 3 ? left == 0 : left <= all.Count / 2);
     }

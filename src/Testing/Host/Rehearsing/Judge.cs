@@ -10,10 +10,13 @@ namespace MiniKube.Testing.Host.Rehearsing;
 /// <summary>Says what a fault has done to each workload. Pure.</summary>
 internal sealed class Judge(Trial trial, CopyGaps gaps)
 {
-    private readonly Weaknesses _weaknesses = new(trial, gaps);
+    /// <summary>Counts as a workload if it runs on the cluster's own nodes.</summary>
+    public const string ControlPlane = "Control plane";
 
-    /// <summary>The workloads of which a pod has been preempted, or could have been.</summary>
-    private readonly HashSet<string> _threatened = [.. trial.Before.Pods.Where(trial.CouldBePreempted).Select(trial.Before.WorkloadOf)];
+    private const string UntilSomebodyActs = "until somebody acts";
+
+    private readonly Weaknesses _weaknesses = new(trial, gaps);
+    private readonly Competition _competition = new(trial);
 
     /// <summary>The worst that any attempt has shown for each workload.</summary>
     public static List<WorkloadVerdict> Worst(IReadOnlyList<List<WorkloadVerdict>> attempts) =>
@@ -27,28 +30,45 @@ internal sealed class Judge(Trial trial, CopyGaps gaps)
 
     public List<WorkloadVerdict> Verdicts() =>
     [
-        .. trial.Before.Workloads.Where(pods => pods.Any(IsTouched) || _threatened.Contains(pods.Key))
+        .. trial.LosesControlPlane
+            ? [Harmed(new(ControlPlane, Harm.Down, 1, 0, $"down {UntilSomebodyActs}"), Weaknesses.OfControlPlane())]
+            : Array.Empty<WorkloadVerdict>(),
+        .. trial.Before.Workloads
+            .Where(pods => pods.Any(IsTouched) || _competition.Threatened.Contains(pods.Key) || gaps.Restless.Contains(pods.Key))
             .Select(pods => Verdict(pods.Key, [.. pods])),
     ];
 
     private static WorkloadVerdict AtRisk(WorkloadVerdict verdict) => verdict with { Harm = Harm.AtRisk, Summary = "at risk" };
+
+    private static WorkloadVerdict Harmed(WorkloadVerdict verdict, Weakness weakness) =>
+        verdict with { Weakness = weakness.Name, Reason = weakness.Reason, Advice = weakness.Advice };
 
     private bool IsTouched(Pod pod) => trial.IsPreempted(pod) || (trial.IsStruck(pod) && !(trial.Fault.IsDrain && Moment.IsPerNode(pod)));
 
     private WorkloadVerdict Verdict(string workload, List<Pod> pods)
     {
         var (before, during) = (pods.Count(trial.Before.Serves), Serving(trial.During, workload));
+        var (threatened, isPreempted) = (_competition.Threatened, pods.Exists(trial.IsPreempted));
         var unharmed = new WorkloadVerdict(workload, Harm.Unharmed, before, during, "unharmed")
         {
-            MayDiffer = _threatened.Contains(workload) && (_threatened.Count > 1 || !pods.Exists(trial.IsPreempted)),
+            MayDiffer = threatened.Contains(workload) && (threatened.Count > 1 || !isPreempted),
         };
-        if (!pods.Exists(IsTouched) || (Moment.IsPerNode(pods[0]) && !pods.Exists(trial.IsPreempted))) return unharmed;
+        var isExpected = Moment.IsPerNode(pods[0]) && !isPreempted
+            && (during > 0 || before == 0 || pods[0].ControllerRef?.Kind != "DaemonSet");
+        if (!gaps.Restless.Contains(workload) && (isExpected || !pods.Exists(IsTouched))) return unharmed;
+
         var replacements = trial.During.Workloads[workload].Where(pod => !trial.Before.PodsByUid.ContainsKey(pod.Uid)).ToList();
-        var verdict = Observed(unharmed, pods) with { MayDiffer = unharmed.MayDiffer || replacements.Exists(trial.HasLastRoom) };
-        var gap = gaps.Hiding(workload, pods, trial.Before) ?? (before == 0 && verdict.Harm != Harm.BlocksDrain
-            ? "None of its pods was ready before the fault"
-            : gaps.Doubting(verdict, trial.Fault, pods.FindAll(IsTouched), replacements));
-        return gap is null ? verdict : unharmed with
+        var verdict = Observed(unharmed, pods) with { MayDiffer = unharmed.MayDiffer || replacements.Exists(_competition.HasLastRoom) };
+        if (gaps.Hiding(workload, pods, trial.Before) is { } hiding) return NotJudged(hiding);
+        if (before == 0 && verdict.Harm != Harm.BlocksDrain) return NotJudged("None of its pods was ready before the fault");
+        if (gaps.Doubting(verdict, trial.Fault, pods.FindAll(IsTouched), replacements) is not { } doubt) return verdict;
+
+        // An outage is certain, and only its end is in doubt.
+        return verdict.Harm == Harm.Outage && verdict.After > 0
+            ? verdict with { Reason = $"{verdict.Reason}. It may stay down. {doubt}" }
+            : NotJudged(doubt);
+
+        WorkloadVerdict NotJudged(string gap) => unharmed with
         {
             Harm = Harm.NotJudged,
             Summary = "not judged",
@@ -64,10 +84,10 @@ internal sealed class Judge(Trial trial, CopyGaps gaps)
         if (pods.Find(pod => trial.Blocked.ContainsKey(pod.Uid)) is { } blocked)
             return With(Harm.BlocksDrain, "blocks the drain", _weaknesses.OfBudget(blocked, verdict.Workload));
         if (trial.Fault.IsDrain && pods[0].ControllerRef is null)
-            return With(Harm.Down, "down until somebody acts", Weaknesses.OfBarePod()) with { After = 0 };
+            return With(Harm.Down, $"down {UntilSomebodyActs}", Weaknesses.OfBarePod()) with { After = 0 };
         if (Math.Min(during, after) < before)
         {
-            var (left, until) = after < before ? (after, "until somebody acts") : (during, "while the node is drained");
+            var (left, until) = after < before ? (after, UntilSomebodyActs) : (during, "while the node is drained");
             var weakness = _weaknesses.OfMissingPods(verdict.Workload, pods, after < before ? trial.After : trial.During);
             return left > 0 ? With(Harm.Degraded, Invariant($"degraded to {left} of {before} pods {until}"), weakness)
                 : With(after < before ? Harm.Down : Harm.Outage, $"down {until}", weakness);
@@ -76,14 +96,8 @@ internal sealed class Judge(Trial trial, CopyGaps gaps)
         return before == 0 || pods.Exists(pod => trial.Before.Serves(pod) && trial.Survives(pod)) || IsSpared(pods) ? verdict
             : With(Harm.Outage, OutageOf(pods), _weaknesses.OfOutage(pods));
 
-        WorkloadVerdict With(Harm harm, string summary, Weakness weakness) => verdict with
-        {
-            Harm = harm,
-            Summary = summary,
-            Weakness = weakness.Name,
-            Reason = weakness.Reason,
-            Advice = weakness.Advice + OperatorOf(pods[0]),
-        };
+        WorkloadVerdict With(Harm harm, string summary, Weakness weakness) =>
+            Harmed(verdict with { Harm = harm, Summary = summary }, weakness with { Advice = weakness.Advice + OperatorOf(pods[0]) });
     }
 
     /// <summary>A Job serves nobody while it runs. A budget makes a drain wait for each replacement.</summary>
@@ -110,7 +124,7 @@ internal sealed class Judge(Trial trial, CopyGaps gaps)
         IKubeObject top = pod;
         for (var depth = 0; depth < 2 && trial.Before.OwnerOf(top) is { } owner; depth++) top = owner;
         if (top.ControllerRef is not { Kind: not ("Deployment" or "ReplicaSet" or "StatefulSet") } above) return "";
-        var hasSiblings = trial.Before.Owners.Values.Count(other => other.ControllerRef?.Uid == above.Uid) > 1;
+        var hasSiblings = trial.Before.Controlled[above.Uid].Count() > 1;
         return $" Make any change in {above.Kind} {above.Name}, which manages it"
             + (hasSiblings ? " together with others that may serve in its place." : ".");
     }

@@ -1,11 +1,13 @@
+using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Policy;
-using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Testing.Host.Rehearsing;
 
@@ -13,6 +15,8 @@ namespace MiniKube.Testing.Host.Rehearsing;
 /// </summary>
 internal sealed class Moment
 {
+    private readonly Dictionary<(string Node, string Resource), Quantity> _requested = [];
+
     public required List<Pod> Pods { get; init; }
 
     public required Dictionary<string, KubeNode> Nodes { get; init; }
@@ -31,6 +35,15 @@ internal sealed class Moment
 
     /// <summary>The number of pods that serve, without those that belong to one node.</summary>
     public int Serving => Pods.Count(pod => Serves(pod) && !IsPerNode(pod));
+
+    /// <summary>The names of the volumes that pods on dead nodes use.</summary>
+    public HashSet<string> VolumesOnDeadNodes =>
+        field ??= [.. Pods.Where(IsOnDeadNode).SelectMany(VolumesOf).Select(volume => volume.Name)];
+
+    /// <summary>The controllers, by the UID of what controls them.</summary>
+    public ILookup<string?, IKubeObject> Controlled => field ??= Owners.Values.ToLookup(o => o.ControllerRef?.Uid, StringComparer.Ordinal);
+
+    private ILookup<string, Pod> PodsByNode => field ??= Pods.Where(pod => !pod.IsTerminal).ToLookup(NodeOf, StringComparer.Ordinal);
 
     public static async Task<Moment> ReadAsync(CopyStore store, CancellationToken cancellationToken)
     {
@@ -75,6 +88,10 @@ internal sealed class Moment
     public bool LacksVolume(Pod pod) => PodClaim.Of(pod).Any(used => Claims.GetValueOrDefault($"{pod.Namespace}/{used.Name}")
         is { Claim: null } or { Claim.Spec.VolumeName.Length: > 0, Volume: null });
 
+    public Quantity Requested(string node, string resource) => _requested.TryGetValue((node, resource), out var known) ? known
+        : _requested[(node, resource)] = PodsByNode[node].Aggregate(Quantity.Zero,
+            (sum, pod) => sum + PodResources.Requests(pod).GetValueOrDefault(resource, Quantity.Zero));
+
     public bool IsOnDeadNode(Pod pod) => Nodes.TryGetValue(NodeOf(pod), out var node) && Takeover.IsDead(node);
 
     public bool Serves(Pod pod) => pod is { IsReady: true, IsActive: true } && !IsOnDeadNode(pod);
@@ -91,7 +108,7 @@ internal sealed class Moment
             .. Pods.Where(IsOutstanding),
             .. Nodes.Values.Where(AwaitsTaint),
             .. Owners.Values.Where(owner => !owner.IsBeingDeleted && IsOutstanding(owner, owned[owner.Uid])),
-            .. Budgets.Where(budget => IsUnseen(budget, budget.Status?.ObservedGeneration)),
+            .. Budgets.Where(budget => IsUnseen(budget, budget.Status?.ObservedGeneration) || LagsBehind(budget)),
         ];
         return waiting.Select(o => o.Uid);
     }
@@ -111,6 +128,11 @@ internal sealed class Moment
         Job job => pods.Count(pod => pod.IsActive) != (job.Status?.Active ?? 0),
         _ => false,
     };
+
+    private bool LagsBehind(PodDisruptionBudget budget) => budget is { Status.DisruptionsAllowed: 0, Spec.Selector: { } selector }
+        && Selector.From(selector) is var selects
+        && Pods.Count(pod => pod.Namespace == budget.Namespace && selects.Matches(pod.Labels) && Serves(pod)) > budget.Status.CurrentHealthy
+        && budget.Status.ExpectedPods > 0;
 
     private bool AwaitsTaint(KubeNode node) => Takeover.IsDead(node) && !NodeTaintPlan.HasNoExecute(node)
         && !EvictionPace.AllZonesAreDown(Nodes.Values) && !EvictionPace.For(node, Nodes.Values, new()).Stopped;

@@ -27,8 +27,9 @@ internal sealed class Rehearsal(CopyCluster cluster, RehearsalRequest request, A
         if (changes.Count > 0) copy = await cluster.RestAsync(int.MaxValue, cancellationToken);
         await cluster.SaveAsync(cancellationToken);
         if (request.KeepIn is { } file) await cluster.Store.ExportAsync(file, cancellationToken);
-        var gaps = await CopyGaps.ReadAsync(cluster.Store, copy, cancellationToken) with { Unread = request.Unread, Restless = restless };
-        send(new() { Workloads = [.. copy.Workloads.Select(pods => pods.Key)], Notes = notes });
+        var gaps = await CopyGaps.ReadAsync(cluster.Store, loaded, cancellationToken) with { Unread = request.Unread, Restless = restless };
+        string[] controlPlane = copy.Nodes.Values.Any(FaultRunner.IsOfControlPlane) ? [Judge.ControlPlane] : [];
+        send(new() { Workloads = [.. controlPlane, .. copy.Workloads.Select(pods => pods.Key)], Notes = notes });
         if (changes.Count > 0) send(new() { Outcome = new(FaultOutcome.OfChange, [.. Unplaceable(unchanged, copy)]) });
 
         // 3. Each loss is tried on its own.
@@ -52,7 +53,7 @@ internal sealed class Rehearsal(CopyCluster cluster, RehearsalRequest request, A
         for (var hasCompetition = true; hasCompetition && attempts.Count < Attempts;)
         {
             var trial = await _faults.LoseAsync(fault, copy, attempts.Count, cancellationToken);
-            hasCompetition = attempts.Count > 0 || trial.HasCompetition;
+            hasCompetition = attempts.Count > 0 || new Competition(trial).Exists;
             attempts.Add(new Judge(trial, gaps).Verdicts());
         }
 

@@ -59,12 +59,9 @@ internal sealed class Weaknesses(Trial trial, CopyGaps gaps)
     {
         var lost = pods.Find(trial.IsStruck) ?? pods.Find(trial.IsPreempted) ?? pods[0];
         if (lost.ControllerRef is null) return OfBarePod();
-        if (trial.LosesControlPlane)
-        {
-            return new("control plane", "The control plane fails with these nodes, so nothing replaces the pods on them",
-                "Run the control plane on three nodes in three zones.");
-        }
-
+        if (Moment.IsPerNode(lost) && trial.IsStruck(lost))
+            return new("last node", "No node that is left runs it", "Let it run on more nodes, unless it only serves its own node.");
+        if (trial.LosesControlPlane) return OfControlPlane();
         var present = moment.Workloads[workload].ToList();
         if (present.Find(pod => Moment.IsUnplaced(pod) && !trial.Before.PodsByUid.ContainsKey(pod.Uid)) is { } pending)
         {
@@ -76,6 +73,9 @@ internal sealed class Weaknesses(Trial trial, CopyGaps gaps)
         return OfHeldVolume(present, moment) ?? OfDeadPod(present, moment) ?? OfRefusal(lost, workload, moment);
     }
 
+    public static Weakness OfControlPlane() => new("control plane", "The control plane fails with these nodes, so no pod is replaced",
+        "Run the control plane on three nodes in three zones.");
+
     public static Weakness OfBarePod() => new("no controller",
         "The pod has no controller, so nothing replaces it. kubectl drain stops at such a pod, or deletes it with --force",
         "Run it in a Deployment or a Job.");
@@ -83,11 +83,12 @@ internal sealed class Weaknesses(Trial trial, CopyGaps gaps)
     public Weakness OfOutage(List<Pod> pods)
     {
         var victim = pods.Find(trial.IsPreempted);
+        var nodes = string.Join(", ", pods.Where(trial.Before.Serves).Select(Moment.NodeOf).Distinct().Order(StringComparer.Ordinal));
         return pods.Count(trial.Before.Serves) == 1
             ? new("one replica",
                 victim is null ? "It has only one ready pod" : $"Its only ready pod is preempted on {Moment.NodeOf(victim)}",
                 "Run at least two replicas, spread over nodes and zones.")
-            : new("replicas together", victim is null ? "All its ready pods are on these nodes" : "Its pods are lost or preempted together",
+            : new("replicas together", victim is null ? $"All its ready pods are on {nodes}" : "Its pods are lost or preempted together",
                 "Add topologySpreadConstraints for kubernetes.io/hostname and topology.kubernetes.io/zone.");
     }
 
@@ -104,7 +105,7 @@ internal sealed class Weaknesses(Trial trial, CopyGaps gaps)
     /// <summary>A disk that a new pod needs, and that stays attached to a dead node. Simulated nodes do not wait for disks.</summary>
     public PersistentVolume? HeldVolume(Pod pod, Moment moment) => trial.Before.PodsByUid.ContainsKey(pod.Uid) ? null
         : moment.VolumesOf(pod).FirstOrDefault(volume => AttachmentPlan.IsExclusive(volume) && gaps.IsAttached(volume)
-            && moment.Pods.Exists(other => moment.IsOnDeadNode(other) && moment.VolumesOf(other).Contains(volume)));
+            && moment.VolumesOnDeadNodes.Contains(volume.Name));
 
     private Weakness? OfHeldVolume(List<Pod> present, Moment moment) =>
         present.Select(pod => HeldVolume(pod, moment)).FirstOrDefault(volume => volume is not null) is not { } held ? null

@@ -47,7 +47,8 @@ internal sealed class Dump
 
     /// <summary>A ReplicaSet, StatefulSet or Job with a pod on each of the nodes.</summary>
     /// <param name="running">The spec of the pods, if it differs from the template.</param>
-    public Dump Set(string kind, string name, string nodes, string? spec = null, string more = "", string? running = null)
+    public Dump Set(string kind, string name, string nodes, string? spec = null, string more = "", string? running = null,
+        bool isReady = true)
     {
         var (placed, version) = (nodes.Split(' '), kind == "Job" ? "batch/v1" : "apps/v1");
         var (count, restart) = kind == "Job" ? ("manualSelector: true, parallelism", "restartPolicy: Never,") : ("replicas", "");
@@ -56,7 +57,7 @@ internal sealed class Dump
              spec: { {{more}} {{count}}: {{placed.Length}}, selector: {matchLabels: {app: {{name}} } },
               template: {metadata: {labels: {app: {{name}} } }, spec: { {{restart}} {{spec ?? Spec()}} } } } }
             """);
-        foreach (var (index, node) in placed.Index()) Pod(kind, name, index, node, $"{restart} {running ?? spec ?? Spec()}");
+        foreach (var (index, node) in placed.Index()) Pod(kind, name, index, node, $"{restart} {running ?? spec ?? Spec()}", isReady);
         return this;
     }
 
@@ -81,6 +82,6 @@ internal sealed class Dump
         var request = new RehearsalRequest([new("fault", nodes.Split(' '), isDrain)], Unread, 0, 0, KeepIn: null);
         await new Rehearsal(cluster, request, messages.Add).RunAsync(Changes.ConvertAll(Json), CancellationToken.None);
         Notes.AddRange(messages[0].Notes!);
-        return messages[^1].Outcome!.Verdicts.ToDictionary(verdict => verdict.Workload.Split('/')[1], StringComparer.Ordinal);
+        return messages[^1].Outcome!.Verdicts.ToDictionary(verdict => verdict.Workload.Split('/')[^1], StringComparer.Ordinal);
     }
 }

@@ -107,20 +107,60 @@ public sealed class RehearsalTests
     {
         static string Ranked(string name, int priority, string cpu) => $"priorityClassName: {name}, priority: {priority}, {Dump.Spec(cpu)}";
         var verdicts = await new Dump().Set("ReplicaSet", "urgent", "n1", Ranked("high", 9, "2"))
-            .Set("ReplicaSet", "one", "n2", Dump.Spec("2")).Set("ReplicaSet", "other", "n2", Dump.Spec("2"))
+            .Set("ReplicaSet", "one", "n2", Dump.Spec("1900m")).Set("ReplicaSet", "other", "n2", Dump.Spec("1900m"))
+            .Set("ReplicaSet", "small", "n2")
             .Set("ReplicaSet", "above", "n3", Ranked("middle", 5, "4")).RehearseAsync("n1");
 
         Assert.Equal([Harm.AtRisk, Harm.Down], new[] { verdicts["one"].Harm, verdicts["other"].Harm }.Order());
         Assert.True(verdicts["one"].MayDiffer && verdicts["other"].MayDiffer);
-        Assert.DoesNotContain("above", verdicts.Keys);
+        Assert.Equal(["one", "other", "urgent"], verdicts.Keys.Order(StringComparer.Ordinal));
     }
 
     [Fact]
     public async Task Without_its_control_plane_a_cluster_replaces_nothing()
     {
-        var dump = new Dump("node-role.kubernetes.io/control-plane: ''").Set("ReplicaSet", "dns", "n1 n1");
+        var dump = new Dump("node-role.kubernetes.io/control-plane: ''").Set("ReplicaSet", "dns", "n1 n1")
+            .Pod("DaemonSet", "ingress", 0, "n1", Dump.Spec());
 
-        Assert.Equal(["dns: down until somebody acts (control plane)"], Lines(await dump.RehearseAsync("n1")));
+        Assert.Equal(
+        [
+            "Control plane: down until somebody acts (control plane)", "dns: down until somebody acts (control plane)",
+            "ingress: down until somebody acts (last node)",
+        ], Lines(await dump.RehearseAsync("n1")));
+    }
+
+    [Fact]
+    public async Task A_pod_that_recovers_in_a_drain_does_not_hide_one_that_waits_for_its_node()
+    {
+        var dump = new Dump().Set("ReplicaSet", "tied", "n1", "nodeSelector: {kubernetes.io/hostname: n1}, " + Dump.Spec())
+            .Set("ReplicaSet", "crashing", "n1", isReady: false);
+
+        Assert.Equal("down while the node is drained", (await dump.RehearseAsync("n1", isDrain: true))["tied"].Summary);
+    }
+
+    [Fact]
+    public async Task A_workload_that_changes_without_a_fault_is_not_judged_wherever_its_pods_end_up()
+    {
+        var dump = new Dump().Set("ReplicaSet", "surplus", "n2").Pod("ReplicaSet", "surplus", 1, "n1", Dump.Spec(), isReady: false);
+
+        Assert.Equal(Harm.NotJudged, (await dump.RehearseAsync("n1"))["surplus"].Harm);
+    }
+
+    [Fact]
+    public async Task A_rollout_in_the_copy_does_not_make_it_forget_a_sidecar()
+    {
+        var sidecar = $"initContainers: [{{name: proxy, image: proxy, restartPolicy: Always}}], {Dump.Spec()}";
+        var dump = new Dump().Set("StatefulSet", "meshed", "n1 n2 n3", running: sidecar)
+            .Set("ReplicaSet", "single", "n1", running: sidecar);
+        dump.Changes.Add("""
+            {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: meshed, namespace: shop},
+             spec: {template: {metadata: {labels: {a: b}}}}}
+            """);
+
+        var verdicts = await dump.RehearseAsync("n1", isDrain: true);
+
+        Assert.Equal(Harm.NotJudged, verdicts["meshed"].Harm);
+        Assert.Contains("It may stay down. Its pods differ from their template", verdicts["single"].Reason, StringComparison.Ordinal);
     }
 
     [Fact]

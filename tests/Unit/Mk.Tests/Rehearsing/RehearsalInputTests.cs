@@ -10,7 +10,8 @@ public sealed class RehearsalInputTests : IDisposable
 {
     private const string Pod = """
         {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p", "namespace": "shop", "labels": {"env": "live"}, "annotations": {
-          "kubectl.kubernetes.io/last-applied-configuration": "hunter2", "example.com/password": "hunter2"}},
+          "kubectl.kubernetes.io/last-applied-configuration": "hunter2", "example.com/password": "hunter2",
+          "volume.beta.kubernetes.io/mount-options": "hunter2", "nginx.ingress.kubernetes.io/snippet": "hunter2"}},
          "spec": {"nodeName": "n0", "fromTheFuture": 1, "volumes": [{"name": "v", "secret": {"secretName": "hunter2"}}],
           "containers": [{"name": "c", "command": ["hunter2"], "args": ["hunter2"], "env": [{"name": "A", "value": "hunter2"}],
            "livenessProbe": {"exec": {"command": ["hunter2"]}}}]},
@@ -45,7 +46,31 @@ public sealed class RehearsalInputTests : IDisposable
         Assert.Contains("\"env\":\"live\"", copy.Text(), StringComparison.Ordinal);
         Assert.Contains("Fields that Kubernetes 1.36 lacks are ignored: Pod \"spec.fromTheFuture\".", copy.Notes());
         Assert.Equal(copy.Text(), again.Text());
-        Assert.Equal(["The copy lacks poddisruptionbudgets.policy, so drains are not judged."], again.Notes());
+        Assert.Contains("The copy lacks poddisruptionbudgets.policy, so drains are not judged.", again.Notes());
+        Assert.Equal(copy.Notes().SkipLast(1), again.Notes());
+    }
+
+    [Fact]
+    public void A_dump_lacks_the_kinds_that_its_objects_imply()
+    {
+        var copy = Read(Node(0) + Pod + """
+            {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web", "namespace": "shop"}}
+            {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": "v"}, "spec": {"csi": {"driver": "d"}}}
+            """);
+
+        Assert.Equal(["CSINode", "Namespace", "ReplicaSet"], copy.Unread);
+        Assert.DoesNotContain(copy.Objects, line => line.Contains("Deployment", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_report_stays_until_the_next_one_is_ready()
+    {
+        var files = new RehearsalFiles(_folder, null);
+        files.Write(new RehearsalReport("dump", [], [], []));
+
+        files.Check();
+
+        Assert.True(File.Exists(files.Json) && File.Exists(files.Page));
     }
 
     [Fact]
@@ -111,8 +136,8 @@ public sealed class RehearsalInputTests : IDisposable
         var dump = $"{_folder}/report.json";
         File.WriteAllText(dump, Read(Node(0) + Pod).Text());
 
-        Assert.Throws<CommandException>(new RehearsalFiles(_folder, null).Prepare);
-        Assert.Throws<CommandException>(new RehearsalFiles($"{_folder}/out", $"{_folder}/dump.yaml").Prepare);
+        Assert.Throws<CommandException>(new RehearsalFiles(_folder, null).Check);
+        Assert.Throws<CommandException>(new RehearsalFiles($"{_folder}/out", $"{_folder}/dump.yaml").Check);
 
         Assert.True(File.Exists(dump));
     }
