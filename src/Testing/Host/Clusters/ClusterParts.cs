@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing.Host.Api;
@@ -31,13 +32,14 @@ internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILogge
 
     public LocalPrograms Local => field ??= new(Paths, Admin.Server, Simulation.Control, CertManager);
 
-    public Embedding Embedding(Action started) => new()
+    public Embedding Embedding(Action started, Stage? filter = null) => new()
     {
         Started = started,
         Network = Local.Network,
         Stages = (stages, server) =>
         {
             var api = new TestingApi(server, Json);
+            if (filter is not null) api.InsertBefore("audit", filter);
             AddTo(api);
             return api.Extend(stages);
         },

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Tuning;
@@ -52,6 +53,10 @@ internal sealed record ClusterSettings
     /// <summary>Fills the store before the API server reads it. Only the host sets this.</summary>
     [JsonIgnore]
     public Func<StorageParts, CancellationToken, Task>? Seed { get; set; }
+
+    /// <summary>Sees each request before the journal does. Only the host sets this.</summary>
+    [JsonIgnore]
+    public Stage? Filter { get; set; }
 
     /// <summary>Runs when only the store and the API server do. Gets the administrator's client. Only the host sets this.</summary>
     [JsonIgnore]

@@ -86,7 +86,7 @@ internal sealed class HostedCluster : IAsyncDisposable
 
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         StorageParts? storage = null;
-        var embedding = parts.Embedding(started.SetResult) with
+        var embedding = parts.Embedding(started.SetResult, settings.Filter) with
         {
             Schemas = settings.Schemas is { } schemas ? schemas.Get : null,
             Starting = (opened, stop) =>

@@ -133,7 +133,11 @@ internal sealed class RequestJournal(TimeProvider time)
     public List<JournalEntry> Writes(long after = 0)
     {
         if (after >= Sequence) return [];
-        lock (_gate) return [.. _writes.Concat(_heartbeats).Where(write => write.Sequence > after).OrderBy(write => write.Sequence)];
+        lock (_gate) return [.. Newest(_writes).Concat(Newest(_heartbeats)).OrderBy(write => write.Sequence)];
+
+        // A wait for rest asks many times a second, and only a few entries are new.
+        IEnumerable<JournalEntry> Newest(Queue<JournalEntry> queue) =>
+            queue.Skip(queue.Count - (int)Math.Min(queue.Count, _sequence - Math.Max(after, 0))).Where(write => write.Sequence > after);
     }
 
     /// <summary>When the table is full, the rows without an open watch are dropped.</summary>

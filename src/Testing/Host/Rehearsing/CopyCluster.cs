@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Composition;
 using MiniKube.ControlPlane.Scheduler;
@@ -67,7 +68,8 @@ internal sealed class CopyCluster : IAsyncDisposable
             Controllers = [],
             Scheduler = false,
             IsTemporary = true,
-            ApiServerFlags = ["--disable-admission-plugins=ServiceAccount", "--history-retention=0s"],
+            ApiServerFlags = ["--disable-admission-plugins=ServiceAccount", "--history-retention=0s", "--etcd-compaction-interval=15s"],
+            Filter = new Stage("no events", DropEventsAsync),
             Seed = (storage, stop) => (store = new CopyStore(storage))
                 .PutAsync(new CopyLoader(storage, TimeProvider.System.GetUtcNow()).Load(objects), stop),
         };
@@ -164,6 +166,12 @@ internal sealed class CopyCluster : IAsyncDisposable
         await _nodes.DisposeAsync();
         await _cluster.DisposeAsync();
     }
+
+    /// <summary>Events would be half of all writes, and no verdict uses them. Their writers do not read the response.</summary>
+    private static Task DropEventsAsync(Exchange exchange, Handler next) =>
+        exchange is { Info.ResourceName: "events", Http.Request.Method: not "GET" }
+            ? exchange.Http.Request.Body.CopyToAsync(Stream.Null)
+            : next(exchange);
 
     private async Task StopWorkersAsync()
     {
