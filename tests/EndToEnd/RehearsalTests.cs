@@ -49,7 +49,8 @@ public sealed class RehearsalTests : IAsyncLifetime
     {
         var result = await RunAsync("""
             trap 'mk down --wipe --state kept/cluster' EXIT
-            mk rehearse -f shop.json --apply fix.yaml --lose topology.kubernetes.io/zone=b --keep --output-dir kept || [ $? = 1 ]
+            mk rehearse -f shop.json --apply fix.yaml --keep --output-dir kept \
+              --lose topology.kubernetes.io/zone=b --lose topology.kubernetes.io/zone=c || [ $? = 1 ]
             echo '{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, users: [reader]}]}' >audit.yaml
             export KUBECONFIG=$PWD/kept/cluster/conf/admin.conf
             mk up --state kept/cluster --kube-apiserver-arg disable-admission-plugins=ServiceAccount \
@@ -61,7 +62,10 @@ public sealed class RehearsalTests : IAsyncLifetime
             """);
 
         result.MustSucceed().MustSay("The copy is running");
-        Assert.Contains("api 6 Unharmed", Verdicts(Report("kept"), "losing topology.kubernetes.io/zone=b"), StringComparison.Ordinal);
+
+        // Old pods count for the spread during the rollout, so it can leave one zone without a pod of api.
+        var mended = "bc".SelectMany(zone => Verdicts(Report("kept"), $"losing topology.kubernetes.io/zone={zone}").Split(", "));
+        Assert.Equal(["api 6 Unharmed"], mended.Where(verdict => verdict.StartsWith("api ", StringComparison.Ordinal)).Distinct());
         Assert.Contains("db 0 Down", Verdicts(Report("live"), "losing b1"), StringComparison.Ordinal);
         var requests = (await File.ReadAllLinesAsync($"{Home}/audit.log")).Select(line => JsonNode.Parse(line)!).ToList();
         Assert.Contains(requests, request => $"{request["requestURI"]}" == "/api/v1/pods?limit=500");

@@ -170,7 +170,7 @@ internal sealed class CopyCluster : IAsyncDisposable
     /// <summary>Events would be half of all writes, and no verdict uses them. Their writers do not read the response.</summary>
     private static Task DropEventsAsync(Exchange exchange, Handler next) =>
         exchange is { Info.ResourceName: "events", Http.Request.Method: not "GET" }
-            ? exchange.Http.Request.Body.CopyToAsync(Stream.Null)
+            ? exchange.Http.Request.Body.CopyToAsync(Stream.Null, exchange.Http.RequestAborted)
             : next(exchange);
 
     private async Task StopWorkersAsync()
