@@ -51,13 +51,15 @@ public sealed class RehearsalTests : IAsyncLifetime
             trap 'mk down --wipe --state kept/cluster' EXIT
             mk rehearse -f shop.json --apply fix.yaml --keep --output-dir kept \
               --lose topology.kubernetes.io/zone=b --lose topology.kubernetes.io/zone=c || [ $? = 1 ]
-            echo '{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, users: [reader]}]}' >audit.yaml
+            rule='{level: Metadata, users: ["system:serviceaccount:shop:reader"]}'
+            echo "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [$rule]}" >audit.yaml
             export KUBECONFIG=$PWD/kept/cluster/conf/admin.conf
             mk up --state kept/cluster --kube-apiserver-arg disable-admission-plugins=ServiceAccount \
               --kube-apiserver-arg audit-policy-file=$PWD/audit.yaml --kube-apiserver-arg audit-log-path=$PWD/audit.log
             mk create secret generic password -n shop --from-literal key=hunter2
-            mk create clusterrolebinding reader --clusterrole cluster-admin --user reader
-            sed -E 's/^( *)(client-key(-data)?:.*)/&\n\1as: reader/' $KUBECONFIG >reader.conf
+            mk create serviceaccount reader -n shop
+            mk create clusterrolebinding reader --clusterrole cluster-admin --serviceaccount shop:reader
+            sed "/client-certificate/d; s/client-key.*/token: $(mk create token reader -n shop)/" $KUBECONFIG >reader.conf
             mk rehearse --kubeconfig reader.conf --lose b1 --save copy.json --output-dir live || [ $? = 1 ]
             """);
 
