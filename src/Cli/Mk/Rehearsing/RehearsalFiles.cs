@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Cli.Mk.Rehearsing;
 
@@ -44,21 +45,17 @@ internal sealed class RehearsalFiles(string folder, string? savedCopy)
         }
     }
 
-    /// <summary>An earlier copy stays whole until the new one is.</summary>
+    /// <summary>An earlier copy stays whole until the new one is on the disk.</summary>
     public void Save(ClusterCopy copy)
     {
         if (savedCopy is null) return;
-        var suffix = $".{Guid.NewGuid():N}";
-        var temporary = savedCopy + suffix;
         try
         {
-            File.WriteAllText(temporary, copy.Text());
-            File.Move(temporary, savedCopy, overwrite: true);
+            PemFiles.WritePrivate(savedCopy, copy.Text());
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            if (File.Exists(temporary)) File.Delete(temporary);
-            throw new CommandException($"--save: {e.Message.Replace(suffix, "", StringComparison.Ordinal)}");
+            throw new CommandException($"--save: cannot write {savedCopy}: {e.Message}");
         }
     }
 
