@@ -77,10 +77,13 @@ public sealed class NodeLifecycleController : KeyedController
         {
             EnqueueAfter(key, deadline - SteadyNow);
         }
-        if (node.IsReady || isSilent) _marked.TryRemove(key, out _);
-        if (!node.IsReady) EnqueuePods(node);
+        if (!HasFailed(node) || isSilent) _marked.TryRemove(key, out _);
+        if (HasFailed(node)) EnqueuePods(node);
         await TaintAsync(node, cancellationToken);
     }
+
+    /// <summary>A new node is not ready either, but it has no Ready condition until it reports or its time for that is over.</summary>
+    private static bool HasFailed(Node node) => !node.IsReady && node.Status?.Conditions?.Any(c => c.Type == "Ready") == true;
 
     private async Task TaintAsync(Node node, CancellationToken cancellationToken)
     {
@@ -100,7 +103,7 @@ public sealed class NodeLifecycleController : KeyedController
     /// </summary>
     private bool MayEvict(Node node)
     {
-        if (node.IsReady) return false;
+        if (!HasFailed(node)) return false;
         var nodes = _nodes.List();
         if (EvictionPace.AllZonesAreDown(nodes)) return false;
         if (NodeTaintPlan.HasNoExecute(node)) return true;
