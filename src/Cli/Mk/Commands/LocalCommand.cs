@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Net;
-using MiniKube.Cli.Mk.Exploring;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Client.Rest;
@@ -73,7 +72,6 @@ internal static class LocalCommand
         if (!config.Server.IsLoopback) throw new CommandException(notSimulated);
         if (config is not { CertificateAuthority: { } trusted, ClientCertificate: { } certificate, ClientKey: { } key })
             throw new CommandException("this command needs the administrator's kubeconfig that `mk up --simulated` writes");
-        TestingHost.Locate();
         using var authority = Certificates.Parse(trusted.Read());
         using var client = Certificates.WithKey(certificate.Read(), key.Read());
         using var api = ApiConnection.WithCertificate(config.Server, authority, client,

@@ -78,7 +78,6 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
 
     private async Task<ExploreResult> SearchAsync(CancellationToken cancellationToken)
     {
-        TestingHost.Locate();
         var passed = ProgressFile.Open(folder.Progress, InputDigest.Of(input), input.Resumes, Notice);
         var installer = new Installer(input, progress.Line, Notice);
         var installed =

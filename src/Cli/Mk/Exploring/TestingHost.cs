@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster;
+using MiniKube.Testing;
 using MiniKube.Testing.Connecting;
 
 namespace MiniKube.Cli.Mk.Exploring;
@@ -6,11 +7,10 @@ namespace MiniKube.Cli.Mk.Exploring;
 /// <summary>Leads the library for tests to the host of this installation. By itself, it knows only the layout of its package.</summary>
 internal static class TestingHost
 {
-    /// <exception cref="CommandException">The installation has no host.</exception>
-    public static void Locate()
+    /// <summary>Call this before any use of the library. A missing host is an error only when the library needs it.</summary>
+    public static void UseInstalled() => HostProgram.Installed = () =>
     {
         var host = ProgramForm.Current.Sibling("mk-testing-host");
-        if (!File.Exists(host)) throw new CommandException($"{host} is missing from this installation");
-        AppContext.SetData(HostProgram.Setting, host);
-    }
+        return File.Exists(host) ? host : throw new TestClusterException($"{host} is missing from this installation");
+    };
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Exploring;
 using MiniKube.Testing;
 using MiniKube.Testing.Local;
 
@@ -36,6 +37,8 @@ internal sealed class LocalProgramOptions(
     /// <exception cref="CommandException">The program cannot be run, or a variable or an answer is malformed.</exception>
     public LocalProgram Read(ParseResult result, string? workload, IReadOnlyList<string> words)
     {
+        // Even the check of --answer starts the host, to find out whether this system has namespaces.
+        TestingHost.UseInstalled();
         if (words is [] or ["", ..]) throw Words.Mistake(result, "name the program after --, as in `-- bin/manager`");
         var program = new LocalProgram(words[0], [.. words.Skip(1)])
         {

@@ -8,9 +8,6 @@ namespace MiniKube.Testing.Connecting;
 /// <summary>Finds the host for this machine, and says how to start it.</summary>
 internal static class HostProgram
 {
-    /// <summary>The setting of <see cref="AppContext"/> in which <c>mk</c> names the host of its installation.</summary>
-    public const string Setting = "MiniKube.Testing.Host";
-
     private const string Name = "mk-testing-host", Variable = "MK_TESTING_HOST";
 
     /// <summary>The setting in which MiniKube.Testing.targets records the package's folder of hosts, and the name of their copy.</summary>
@@ -18,6 +15,9 @@ internal static class HostProgram
 
     /// <summary>Settings of profilers, coverage tools and web servers, which are meant for the test and not for the host.</summary>
     private static readonly string[] ForeignVariables = ["DOTNET_STARTUP_HOOKS", "DOTNET_ADDITIONAL_DEPS", "CORECLR_", "ASPNETCORE_"];
+
+    /// <summary>How <c>mk</c> names the host of its installation.</summary>
+    public static Func<string>? Installed { get; set; }
 
     private static string Executable => OperatingSystem.IsWindows() ? $"{Name}.exe" : Name;
 
@@ -39,7 +39,7 @@ internal static class HostProgram
     {
         if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } chosen)
             return File.Exists(chosen) ? Path.GetFullPath(chosen) : throw new TestClusterException($"{Variable}: {chosen} is not a file.");
-        if (AppContext.GetData(Setting) is string installed) return installed;
+        if (Installed is { } installed) return installed();
         var beside = Path.GetDirectoryName(typeof(HostProgram).Assembly.Location) is { Length: > 0 } own ? own : AppContext.BaseDirectory;
         string[] folders = [AppContext.GetData(Hosts) as string ?? Path.Combine(beside, "..", "..", "hosts"), Path.Combine(beside, Hosts)];
         string[] candidates =
