@@ -1,5 +1,4 @@
 using System.CommandLine;
-using MiniKube.Cli.Mk.Exploring;
 using MiniKube.Testing;
 using MiniKube.Testing.Local;
 

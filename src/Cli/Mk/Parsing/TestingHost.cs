@@ -2,7 +2,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Testing;
 using MiniKube.Testing.Connecting;
 
-namespace MiniKube.Cli.Mk.Exploring;
+namespace MiniKube.Cli.Mk.Parsing;
 
 /// <summary>Leads the library for tests to the host of this installation. By itself, it knows only the layout of its package.</summary>
 internal static class TestingHost
