@@ -8,8 +8,10 @@ public static class NodeConditionPlan
     private static readonly string[] Watched = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
     /// <summary>The grace period of a node. It is longer before the first report.</summary>
-    public static TimeSpan GraceOf(Node node, TimeSpan grace, TimeSpan startup) =>
-        node.Status?.Conditions?.Any(c => c.Type == "Ready") == true ? grace : startup;
+    public static TimeSpan GraceOf(Node node, TimeSpan grace, TimeSpan startup) => IsNew(node) ? startup : grace;
+
+    /// <summary>A node has no Ready condition until it reports or its time for that is over.</summary>
+    internal static bool IsNew(Node node) => node.Status?.Conditions?.Any(c => c.Type == "Ready") != true;
 
     /// <summary>The conditions of a node that no longer reports, or null if they are already up to date.</summary>
     public static IReadOnlyList<NodeCondition>? WhenSilent(Node node, DateTimeOffset now)

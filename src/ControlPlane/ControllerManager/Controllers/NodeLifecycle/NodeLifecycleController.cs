@@ -82,8 +82,7 @@ public sealed class NodeLifecycleController : KeyedController
         await TaintAsync(node, cancellationToken);
     }
 
-    /// <summary>A new node is not ready either, but it has no Ready condition until it reports or its time for that is over.</summary>
-    private static bool HasFailed(Node node) => !node.IsReady && node.Status?.Conditions?.Any(c => c.Type == "Ready") == true;
+    private static bool HasFailed(Node node) => !node.IsReady && !NodeConditionPlan.IsNew(node);
 
     private async Task TaintAsync(Node node, CancellationToken cancellationToken)
     {
