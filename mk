@@ -48,8 +48,8 @@ run() { # command: the last one of this script, which may build as root
 
 is_stale() {
   [ -f "$stamp" ] || return 0
-  [ -n "$(find "$here/src" "$here/protos" "$here/deploy/bundle" "$here/deploy/manifests" "$here"/Directory.* "$here/global.json" \
-      -newer "$stamp" \( -name '*.cs' -o -name '*.csproj' -o -name '*.proto' -o -name '*.props' -o -name '*.targets' -o -name '*.yaml' -o -name '*.txt' -o -name '*.awk' -o -name '*sh' -o -name 'global.json' -o -path '*/Page/*' \) -print -quit)" ]
+  [ -n "$(find "$here/src" "$here/protos" "$here/deploy/bundle" "$here/deploy/manifests" "$here"/Directory.* "$here/global.json" "$here/VERSION" \
+      -newer "$stamp" \( -name '*.cs' -o -name '*.csproj' -o -name '*.proto' -o -name '*.props' -o -name '*.targets' -o -name '*.yaml' -o -name '*.txt' -o -name '*.awk' -o -name '*sh' -o -name 'global.json' -o -name VERSION -o -path '*/Page/*' \) -print -quit)" ]
 }
 
 compile() {

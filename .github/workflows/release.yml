@@ -1,4 +1,4 @@
-# Pushing a tag such as v0.1.0 builds all packages, and publishes them with their checksums. See deploy/packages/README.md.
+# Pushing a tag such as v0.2.0 builds all packages, and publishes them with their checksums. See deploy/packages/README.md.
 name: release
 
 on:

@@ -111,7 +111,7 @@ build_testing() {
   cp -r "$root/docs" "$library/Package/README.md" "$tree"
   install -Dm644 -t "$tree/buildTransitive/net8.0" "$library/Package/MiniKube.Testing.targets"
   quietly dotnet pack "$library" --artifacts-path "$work/library" --output "$work" -nologo -v:quiet -nodeReuse:false \
-    -p:Version="$version" -p:PackageTree="$tree"
+    -p:Version="${version%.*}" -p:PackageVersion="$version" -p:PackageTree="$tree"
   [ "$(stat -c %s "$package")" -le 250000000 ] || fail "${package##*/} is larger than the 250 MB that NuGet feeds accept"
   deliver "$package"
 }

@@ -12,8 +12,9 @@ public sealed class ReleaseTests : IAsyncLifetime
 
     public async Task InitializeAsync() => (await RunAsync($"""
         set -e
-        install -Dt deploy/packages {LocalClusterFixture.Root}/deploy/packages/release
-        mkdir -p src/Cli/Mk; echo '<InformationalVersion>1.2.3</InformationalVersion>' >src/Cli/Mk/Mk.csproj
+        install -Dt deploy/packages {LocalClusterFixture.Root}/deploy/packages/release {LocalClusterFixture.Root}/deploy/packages/version
+        cp {LocalClusterFixture.Root}/.gitattributes .
+        mkdir src; echo 1.2.3 >VERSION
         printf '#!/bin/sh\nfor last; do :; done\nmkdir -p $last; echo "$*" >$last/a.deb; [ $2 != rpm ] && echo b >$last/b.nupkg\n' >mk
         chmod +x mk; echo artifacts >.gitignore
         {Git} init -q; {Git} add .; {Git} commit -qm first; {Git} tag -am release v1.2.3
@@ -42,6 +43,25 @@ public sealed class ReleaseTests : IAsyncLifetime
     {
         (await RunAsync($"{before}; deploy/packages/release {arguments}")).MustFail().MustSay(error);
         Assert.False(Directory.Exists($"{_folder}/artifacts"));
+    }
+
+    [Fact]
+    public async Task Packages_sort_by_version_and_then_by_the_age_of_their_source()
+    {
+        var versions = (await RunAsync($$"""
+            set -e
+            commit() { GIT_COMMITTER_DATE="$1T00:00:00Z" {{Git}} commit -qam change --allow-empty; deploy/packages/version; }
+            commit 2026-01-02
+            commit 2026-03-01
+            touch src/New.cs; deploy/packages/version; rm src/New.cs
+            echo 1.10.0 >VERSION; commit 2026-01-03
+            mkdir artifacts; git archive HEAD | tar -xC artifacts; artifacts/deploy/packages/version
+            """)).MustSucceed().Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+        Assert.Equal("1.2.3.86400", versions[0]);
+        Assert.Equal(["1.10.0.172800", "1.10.0.172800"], versions[^2..]);
+        foreach (var (older, newer) in versions[..^1].Zip(versions[1..^1]))
+            (await RunAsync($"dpkg --compare-versions {older} lt {newer}")).MustSucceed();
     }
 
     private Task<ToolResult> RunAsync(string script) => Shell.RunAsync($"cd {_folder}; {script}");

@@ -16,7 +16,7 @@ public sealed class WrapperTests : IAsyncLifetime
         set -e; cd {{_folder}}
         mkdir -p bin home/.dotnet/sdk/10.0.100 home/.dotnet/shared/Microsoft.AspNetCore.App/10.0.0
         mkdir -p tree/src tree/protos tree/deploy/manifests tree/tests
-        (cd {{LocalClusterFixture.Root}}; cp -r --parents mk global.json Directory.Build.props .gitattributes deploy/bundle {{_folder}}/tree)
+        (cd {{LocalClusterFixture.Root}}; cp -r --parents mk VERSION global.json Directory.Build.props .gitattributes deploy/bundle {{_folder}}/tree)
         printf '#!/bin/sh\nexit 1\n' >bin/dotnet
         printf '#!/bin/sh\necho nobody:x:65534:65534::%s/home:\n' "$PWD" >bin/getent
         printf '#!/bin/sh\nmkdir -p artifacts/obj/test; exit 3\n' >tree/tests/run

@@ -59,6 +59,8 @@ internal static class UpgradeCommand
         var verdict = await member.VerdictAsync(progress, cancellationToken);
         await Console.Out.WriteAsync("\n" + StatusTable.Placement(await member.Cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)));
         await Console.Out.WriteLineAsync($"\n{member.Machine.Name} {verdict}");
+        if (member.Machine.Version != Member.Version)
+            await Console.Out.WriteLineAsync(Installation.Hint($"To complete its upgrade to version {Member.Version}, run: mk upgrade"));
     }
 
     private static async Task RunAsync(Member member, Progress progress, TimeProvider time, CancellationToken cancellationToken)
