@@ -171,7 +171,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     /// Kubelets are started again with their new share of the process IDs, or with the resolver. That does not restart their pods.
     /// </summary>
     private Task StopOutdatedAsync(ClusterSpec saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
-        .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode) || Component.Differs(p.Spec.Kind, saved, _spec)
+        .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode)
+            || Layout.Component.Differs(p.Spec.Kind, saved, _spec)
             || (p.Spec.Kind is ProcessKind.Proxy or ProcessKind.CloudControllerManager
                 && Array.Exists([OptionalParts.Proxy, OptionalParts.LoadBalancer], p => saved.IsDisabled(p) != _spec.IsDisabled(p)))
             || (p.Spec.Kind == ProcessKind.Kubelet
