@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Turns the arguments of `./mk test` into a plan: one line "order group project[,project]... [filter]" for each run of `dotnet test`.
-# Groups start in this order: those that often wait come first, and those that only compute last, so that no processor is idle at the end.
+# Groups start in this order. Those of the order cluster-N run a whole cluster with real nodes, and take turns. The others start beside them.
 # The filters of a project complement each other, so every test is in exactly one group of `./mk test` or `./mk test long`.
 
 root_projects='Privileged|Integration|EndToEnd'
 default_parts=(quick clusters privileged integration e2e)
-long_parts=(machines packages etcd seeds)
+long_parts=(seeds etcd packages machines)
+loaded_parts=(clusters integration e2e)
+native_parts=(surfaces testing search formats packages)
 
 unit_projects() { basename -a -s .Tests tests/Unit/*.Tests | paste -sd,; }
 
@@ -33,19 +35,19 @@ plan_part() { # name of a part, in lower case
     e2e | endtoend)
       # A machine has room for one cluster of `mk up`, so the first group has all tests that need one.
       others=(.SimulatedTests. .WrapperTests. .ExploreActionTests. .RehearsalTests.)
-      echo "1 EndToEnd EndToEnd Part!=long&$(none_of Compose OperatorSearchTests. "${others[@]}")"
+      echo "cluster-1 EndToEnd EndToEnd Part!=long&$(none_of Compose OperatorSearchTests. "${others[@]}")"
       echo "5 EndToEnd-Others EndToEnd $(any_of "${others[@]}")"
-      echo "2 Compose EndToEnd Part!=long&FullyQualifiedName~Compose"
+      echo "cluster-2 Compose EndToEnd Part!=long&FullyQualifiedName~Compose"
       plan_part search
       ;;
     long) for part in "${long_parts[@]}"; do plan_part "$part"; done ;;
     search) echo "4 EndToEnd-Search EndToEnd FullyQualifiedName~OperatorSearchTests." ;;
     machines)
-      echo "1 Machines-Four EndToEnd Part=long&FullyQualifiedName~.MachinesTests.Four_"
+      echo "cluster-3 Machines-Four EndToEnd Part=long&FullyQualifiedName~.MachinesTests.Four_"
       plan_part one-machine
       ;;
-    one-machine) echo "2 Machines-One EndToEnd Part=long&FullyQualifiedName~.MachinesTests.&FullyQualifiedName!~.MachinesTests.Four_" ;;
-    guest) [ -n "${native:-}" ] && echo "1 Guest EndToEnd FullyQualifiedName~.GuestTests." ;;
+    one-machine) echo "cluster-4 Machines-One EndToEnd Part=long&FullyQualifiedName~.MachinesTests.&FullyQualifiedName!~.MachinesTests.Four_" ;;
+    guest) [ -n "${native:-}" ] && echo "cluster-5 Guest EndToEnd FullyQualifiedName~.GuestTests." ;;
     packages) echo "4 Packages EndToEnd $(group_filter Packages)" ;;
     etcd) echo "3 Etcd Integration Part=long" ;;
     seeds) printf '%s\n' "7 Seeds-Fuzzing Fuzzing Budget=Seeds" "background Seeds-Simulation Simulation Budget=Seeds" ;;
@@ -115,7 +117,7 @@ plan() { # arguments of ./mk test
   local word
   for word; do
     case $word in
-      power-cuts | cloud | upgrade | coverage | native) echo "error: $word must come first; see ./mk test --help" >&2; return 1 ;;
+      release | power-cuts | cloud | upgrade | coverage | native | load) echo "error: $word must come first; see ./mk test --help" >&2; return 1 ;;
       guest) plan_part guest || { echo "error: only the native executable is quick enough for the guest; run: sudo ./mk test native guest" >&2; return 1; } ;;
       *.cs) word=$(basename "$word"); plan_tests "${word%%.*}" ;;
       *) plan_project "$word" || plan_tests "$word" ;;
@@ -129,7 +131,7 @@ planned_groups() { awk 'NF > 1 { sub(/[.-].*/, "", $2); print $2 }' "$results/pl
 
 has_project() { grep -qxE "$1" <<<"$(planned_projects)"; }
 
-has_group() { grep -qE "^\w+ ($1)[. ]" "$results/plan"; }
+has_group() { grep -qE "^\S+ ($1)[. ]" "$results/plan"; }
 
 has_lint() { grep -qx lint "$results/plan"; }
 
@@ -145,9 +147,11 @@ parts_left_out() { # parts: prints those that the plan does not have completely
 left_out() {
   local parts
   [ -z "${native:-}" ] || { echo "Left out: the tests of the ordinary form; run: sudo .ci/run"; return; }
+  [ -z "${loaded:-}" ] || return 0
   parts=$(parts_left_out "${default_parts[@]}")
   [ -z "$parts" ] || echo "Left out, wholly or in part: ${parts// /, }; run: sudo ./mk test"
   parts=$(parts_left_out "${long_parts[@]}")
   [ -z "$parts" ] || echo "Left out: ${parts// /, }; run: sudo ./mk test long"
+  echo "Left out: heavy load, the native executable, the upgrade and power cuts; run: sudo ./mk test release"
   has_lint && [ -z "${changed:-}" ] || echo "Left out: the linters${changed:+ on unchanged files}; run: ./mk test lint"
 }

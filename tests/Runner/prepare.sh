@@ -2,7 +2,7 @@
 # Installs, downloads and builds what the plan needs.
 
 # Only the groups of `./mk test` are known to do without etcd.
-may_need_etcd() { grep -E '^\w+ \S+ Integration\b' "${results:?}/plan" | grep -qvF 'Part!=long'; }
+may_need_etcd() { grep -E '^\S+ \S+ Integration\b' "${results:?}/plan" | grep -qvF 'Part!=long'; }
 
 # Runs while the build has the processors. If the download for an image fails, its test tries again. That of Pepr has no network.
 fetch_programs() {
