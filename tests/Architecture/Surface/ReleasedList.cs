@@ -1,7 +1,7 @@
 namespace MiniKube.Architecture.Tests.Surface;
 
-/// <param name="Owner">A type or a command.</param>
-/// <param name="Member">One of its members or flags; empty for the owner itself.</param>
+/// <param name="Owner">A type, a command, a metric, a server or a report.</param>
+/// <param name="Member">One of its members, flags, labels or routes; empty for the owner itself.</param>
 internal sealed record Entry(string Owner, string Member)
 {
     public override string ToString() => $"{Owner} {Member}".TrimEnd();

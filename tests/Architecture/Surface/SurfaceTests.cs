@@ -28,6 +28,15 @@ public sealed class SurfaceTests
         }
     }
 
+    [Fact]
+    public async Task Metrics_and_their_labels_stay() => await AssertKeptAsync("metrics", AllBuilt().SelectMany(DeclaredMetrics.Of));
+
+    [Fact]
+    public async Task Routes_stay() => await AssertKeptAsync("routes", AllBuilt().SelectMany(DeclaredRoutes.Of));
+
+    [Fact]
+    public async Task Members_of_reports_stay() => await AssertKeptAsync("reports", ReportMembers.Of(Built));
+
     [Theory]
     [InlineData("test")]
     [InlineData("bench")]
@@ -43,6 +52,8 @@ public sealed class SurfaceTests
     private static TheoryData<string> Named(Func<string, bool> isWanted) => [.. ReleasedList.Names.Where(isWanted)];
 
     private static string Built(string assembly) => Assert.Single(Repository.SourceProjects(), p => p.Assembly == assembly).File;
+
+    private static IEnumerable<string> AllBuilt() => Repository.SourceProjects().Select(project => project.File);
 
     private static async Task AssertKeptAsync(string name, IEnumerable<Entry> present)
     {
@@ -62,11 +73,13 @@ public sealed class SurfaceTests
     private static async Task RecordAsync()
     {
         if (Environment.GetEnvironmentVariable("MK_RECORD_SURFACE") is not { Length: > 0 } folder) return;
+        new ReleasedList("reports").Add(ReportMembers.Of(program => Path.Combine(folder, program + ".dll")));
         foreach (var name in Repository.SourceProjects().Select(p => p.Assembly))
         {
             var (list, file) = (new ReleasedList(name), Path.Combine(folder, name + ".dll"));
-            if (name == "MiniKube.Testing") file = Built(name); // the bundle does not have it
             if (!File.Exists(file)) continue;
+            new ReleasedList("metrics").Add(DeclaredMetrics.Of(file));
+            new ReleasedList("routes").Add(DeclaredRoutes.Of(file));
             if (IsLibrary(name)) list.Add(PublicMembers.Of(file));
             if (name == "mk") list.Add(CommandLines.OfMk(file));
             if (!name.StartsWith("mk-", StringComparison.Ordinal)) continue;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Client.Rest;
@@ -25,11 +26,16 @@ internal sealed class RecordedCluster : IAsyncDisposable
     /// <summary>What <c>mk trace</c> has shown for the Deployment.</summary>
     public JsonNode Trace => JsonNode.Parse(File.ReadAllBytes(_folder["trace.json"]))!;
 
+    /// <summary>Another file of the recording. README.md lists them.</summary>
+    public string this[string file] => _folder[file];
+
     /// <summary>In the order of their starts.</summary>
     public IReadOnlyList<ChildProcess> Processes => _processes;
 
     public static TheoryData<string> Named(Func<string, bool> isWanted) =>
         [.. Directory.GetFiles(Recordings, "format-*.tar.gz").Select(file => Path.GetFileName(file)).Where(isWanted)];
+
+    public static int FormatOf(string recording) => int.Parse(recording.Split('-', '.')[1], CultureInfo.InvariantCulture);
 
     /// <summary>Whether it is of <c>mk up</c>. The names of other recordings have their kind after the number.</summary>
     public static bool IsLocal(string recording) => recording.Split('-').Length == 2;

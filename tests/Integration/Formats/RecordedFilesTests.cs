@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Pki;
 
 namespace MiniKube.Integration.Tests.Formats;
@@ -15,6 +16,10 @@ public sealed class RecordedFilesTests
     /// <summary>The first two formats have no traces.</summary>
     public static TheoryData<string> WithTraces =>
         RecordedCluster.Named(name => RecordedCluster.IsLocal(name) && name is not ("format-1.tar.gz" or "format-2.tar.gz"));
+
+    public static TheoryData<string> WithHardware => Since(5, "-machine");
+
+    public static TheoryData<string> WithCopies => Since(5, "-simulated");
 
     [Theory]
     [MemberData(nameof(Recordings))]
@@ -51,4 +56,40 @@ public sealed class RecordedFilesTests
         Assert.Contains(steps, step => (string?)step!["process"] == "kubelet-node-1");
         Assert.Empty(StoredFormatTests.Missing(steps, JsonNode.Parse(shown.Require())!["steps"], "steps"));
     }
+
+    /// <summary>The recording was made on the machine m1 of a lab, so this machine is other hardware.</summary>
+    [Theory]
+    [MemberData(nameof(WithHardware))]
+    public async Task The_hardware_of_a_machine_is_recognized(string recording)
+    {
+        await using var cluster = new RecordedCluster();
+        await cluster.UnpackAsync(recording);
+        var address = ClusterSpec.Load(cluster.Paths)!.Machine!.Address;
+        var record = await File.ReadAllTextAsync(Path.Combine(cluster.Paths.Conf, "hardware"));
+
+        Assert.True(HardwareRecord.Matches(record, address, ["020000000111"], "00000000000000000000000000000001"));
+        Assert.False(HardwareRecord.Matches(address, cluster.Paths));
+    }
+
+    [Theory]
+    [MemberData(nameof(WithCopies))]
+    public async Task A_saved_copy_is_rehearsed_with_all_its_workloads(string recording)
+    {
+        await using var cluster = new RecordedCluster();
+        await cluster.UnpackAsync(recording);
+
+        var run = await Tool.RunAsync(cluster.Paths.Binary("mk"),
+            ["rehearse", "-f", cluster["copy.json"], "--drain", "--output-dir", cluster["again"]]);
+
+        Assert.True(File.Exists(cluster["again/report.json"]), run.Output + run.Error);
+        var recorded = await WorkloadsAsync(cluster["report.json"]);
+        Assert.Contains(recorded, workload => workload.Contains("web", StringComparison.Ordinal));
+        Assert.Empty(recorded.Except(await WorkloadsAsync(cluster["again/report.json"])));
+    }
+
+    private static async Task<string[]> WorkloadsAsync(string report) =>
+        [.. JsonNode.Parse(await File.ReadAllTextAsync(report))!["workloads"]!.AsArray().GetValues<string>()];
+
+    private static TheoryData<string> Since(int format, string kind) =>
+        RecordedCluster.Named(name => RecordedCluster.FormatOf(name) >= format && name.Contains(kind, StringComparison.Ordinal));
 }

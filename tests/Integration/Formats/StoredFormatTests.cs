@@ -92,6 +92,7 @@ public sealed class StoredFormatTests
             Assert.DoesNotContain($"{Kept}/deleted", served.Keys);
         }
 
+        differences.AddRange(await MissingRoutesAsync(cluster, client));
         Assert.True(differences.Count == 0, string.Join('\n', differences));
         Assert.Equal("written-before-the-snapshot", await PasswordAsync(client, "early"));
         Assert.Equal("written-after-the-snapshot", await PasswordAsync(client, "late"));
@@ -100,6 +101,25 @@ public sealed class StoredFormatTests
             var name = (string)claim!["metadata"]!["name"]!;
             Assert.Equal(name, await ReadVolumeAsync(client, cluster.Paths, name));
         }
+    }
+
+    /// <summary>Each line of <c>routes.txt</c> has the path of an API version, a resource and a verb. Formats 1 to 3 lack the file.
+    /// </summary>
+    private static async Task<List<string>> MissingRoutesAsync(RecordedCluster cluster, KubeClient client)
+    {
+        List<string> missing = [];
+        var recorded = File.Exists(cluster["routes.txt"]) ? await File.ReadAllLinesAsync(cluster["routes.txt"]) : [];
+        foreach (var version in recorded.GroupBy(route => route.Split(' ')[0]))
+        {
+            var response = await client.Raw.SendAsync(HttpMethod.Get, version.Key, default, null, "application/json", default);
+            var served =
+                from resource in JsonNode.Parse(response.EnsureSuccess().Body)!["resources"]!.AsArray()
+                from verb in resource!["verbs"]!.AsArray()
+                select $"{version.Key} {resource["name"]} {verb}";
+            missing.AddRange(version.Except(served).Select(route => $"the route {route} is gone"));
+        }
+
+        return missing;
     }
 
     private static string NameOf(JsonNode? item) => $"{item!["metadata"]!["namespace"]}/{item["metadata"]!["name"]}";
