@@ -6,8 +6,8 @@
 root_projects='Privileged|Integration|EndToEnd'
 default_parts=(quick clusters privileged integration e2e)
 long_parts=(seeds etcd packages machines)
-loaded_parts=(clusters integration e2e)
-native_parts=(surfaces testing search formats packages)
+# shellcheck disable=SC2034 # `run` and `release` use these.
+loaded_parts=(clusters integration e2e) native_parts=(surfaces testing search formats packages)
 
 unit_projects() { basename -a -s .Tests tests/Unit/*.Tests | paste -sd,; }
 

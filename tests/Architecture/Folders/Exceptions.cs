@@ -25,7 +25,6 @@ internal static class Exceptions
         new(Machinery + "Api/Decoding/PatchBody.cs", "it needs BodyDecoder, which is above Patch"),
         new(Machinery + "Client/KubeConfigs/KubeConfigException.cs", "KubeConfigs throws it, which is below Rest"),
         new(Cluster + "Layout/Component.Obsolete.cs", "it is the old name of Component"),
-        new(Cluster + "Layout/EmbeddedAttribute.cs", "the compiler knows it by this namespace"),
         new(Machinery + "Controllers/Policies/IControllerPolicy.cs", "Protections implements it, which is below the root folder"),
         new(Machinery + "Controllers/Protections/CreationBackoff.Obsolete.cs", "it is the old name of a protection"),
         new(Machinery + "Raft/Configuration/RaftConfig.cs", "Log and Tracking read it, which are below the root folder"),

@@ -14,7 +14,7 @@ internal static partial class DeclaredMetrics
         return [.. module.Types.SelectMany(type => Literals.MethodsOf(type).SelectMany(method => DeclaredBy(type, method)))];
     }
 
-    private static IEnumerable<Entry> DeclaredBy(TypeDefinition type, MethodDefinition method)
+    private static List<Entry> DeclaredBy(TypeDefinition type, MethodDefinition method)
     {
         List<Entry> entries = [];
         List<string> arguments = [];
