@@ -77,6 +77,12 @@ public sealed record StoreSettings
 
     public bool FullDisks { get; init; }
 
+    /// <summary>Any disk may become full or read-only, fail or hang, for some seconds.</summary>
+    public bool SickDisks { get; init; }
+
+    /// <summary>After the other faults, the disks of a minority have this sickness for a long time, and nobody else may suffer.</summary>
+    public Disks.DiskSickness LongSickness { get; init; }
+
     public bool BitFlips { get; init; }
 
     public bool MembershipChanges { get; init; }
@@ -111,6 +117,7 @@ public sealed record StoreSettings
             ChaosSeconds = 10,
             FaultEvery = 200,
             FullDisks = false,
+            SickDisks = false,
             BitFlips = false,
             MembershipChanges = false,
             PowerCuts = true,
@@ -148,6 +155,20 @@ public sealed record StoreSettings
         };
     }
 
+    /// <summary>Settings for a run whose only fault is a long sickness of a minority's disks.</summary>
+    public static StoreSettings ForSickness(Disks.DiskSickness sickness, int seed) => FromSeed(seed) with
+    {
+        LongSickness = sickness,
+        Founders = seed % 4 == 3 ? 5 : 3,
+        ChaosSeconds = 4,
+        FaultEvery = 0,
+        Loss = 0,
+        MaxDelayMillis = 2,
+        MaxDiskMillis = 2,
+        MembershipChanges = false,
+        Quota = 0,
+    };
+
     /// <summary>The settings for a seed.</summary>
     public static StoreSettings FromSeed(int seed)
     {
@@ -178,6 +199,7 @@ public sealed record StoreSettings
             ValueBytes = random.Next(4) == 0 ? random.Next(20, 120) : 0,
             AlarmDisarmsItself = random.Next(2) == 0,
             HistorySeconds = random.Next(5) == 0 ? random.Next(2, 5) : 0,
+            SickDisks = random.Next(4) == 0,
         };
     }
 }

@@ -15,6 +15,18 @@ public sealed class StoreSimulationTests
             $"{batch.Undecided} histories could not be checked, {batch.Explained} are linearizable");
     }
 
+    [Theory]
+    [Trait("Budget", "Seeds")]
+    [InlineData(Disks.DiskSickness.Full)]
+    [InlineData(Disks.DiskSickness.ReadOnly)]
+    [InlineData(Disks.DiskSickness.IoErrors)]
+    [InlineData(Disks.DiskSickness.Hangs)]
+    public void A_minority_with_sick_disks_holds_nobody_back(Disks.DiskSickness sickness)
+    {
+        (int first, int count) = Budget.Seeds(quick: 4, total: 50);
+        foreach (int seed in Enumerable.Range(first, count)) StoreWorld.Run(StoreSettings.ForSickness(sickness, seed));
+    }
+
     [Fact]
     public void The_same_seed_gives_the_same_run()
     {

@@ -22,7 +22,7 @@ internal sealed partial class StoreWorld
         foreach (SimMember member in Members.ToArray())
         {
             member.Machine.CutPowerIn(0);
-            member.Machine.Fill(false);
+            member.Machine.Become(Disks.DiskSickness.None);
             if (member.Process is { } process) process.PausedUntil = 0;
             member.Start();
         }

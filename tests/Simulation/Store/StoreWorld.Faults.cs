@@ -1,3 +1,4 @@
+using MiniKube.Simulation.Tests.Store.Disks;
 using MiniKube.Simulation.Tests.Store.Members;
 
 namespace MiniKube.Simulation.Tests.Store;
@@ -22,9 +23,10 @@ internal sealed partial class StoreWorld
             case 5 when Settings.Pauses: Pause(victim); break;
             case 6 when Settings.Partitions: Partition(all); break;
             case 7 when Settings.Partitions: CutOneWay(victim, all); break;
-            case 8 or 9: Network.Cuts.Clear(); break;
-            case 10 when Settings.FullDisks: Fill(victim); break;
+            case 10 when Settings.FullDisks: Sicken(victim, DiskSickness.Full); break;
             case 10 when Settings.BitFlips: Damage(victim); break;
+            case 9 or 10 when Settings.SickDisks: Sicken(victim, (DiskSickness)Random.Next(1, 5)); break;
+            case 8 or 9: Network.Cuts.Clear(); break;
             case 11: victim.Clock?.Jump = TimeSpan.FromSeconds(Random.Next(-100_000, 100_000)); break;
             default: break;
         }
@@ -60,11 +62,12 @@ internal sealed partial class StoreWorld
             if (other.Id != victim.Id && Random.Next(3) > 0) Network.Cuts.Add(deaf ? (other.Id, victim.Id) : (victim.Id, other.Id));
     }
 
-    private void Fill(SimMember victim)
+    private void Sicken(SimMember victim, DiskSickness sickness)
     {
-        Trace.Note("has a full disk", victim.Id);
-        victim.Machine.Fill(true);
-        Queue.After(Random.NextInt64(4 * Second), () => victim.Machine.Fill(false));
+        Trace.Note("has a sick disk", victim.Id, detail: $"{sickness}");
+        victim.Machine.Become(sickness);
+        long longest = sickness == DiskSickness.Full ? 4 * Second : 6 * Second;
+        Queue.After(Random.NextInt64(longest), () => victim.Machine.Become(DiskSickness.None));
     }
 
     /// <summary>Only a minority of the machines may be damaged; no store survives more.</summary>

@@ -153,10 +153,11 @@ internal sealed partial class StoreWorld
         }
 
         if (Settings.Auth) new AuthAdmin(this).Begin();
-        if (Settings.Quota > 0 || Settings.FullDisks) new Housekeeper(this, Someone(mustWork: true)).Begin();
+        if (Settings.Quota > 0 || Settings.FullDisks || Settings.SickDisks) new Housekeeper(this, Someone(mustWork: true)).Begin();
         new Operator(this).Begin();
         if (Settings.FaultEvery > 0) Queue.After(Random.NextInt64(Settings.FaultEvery * 1000L), Misbehave);
         RunFor(Settings.ChaosSeconds * Second);
+        if (Settings.LongSickness != Disks.DiskSickness.None) CheckSickMinority();
         Heal();
         RunFor(Settings.CalmSeconds * Second);
         CheckRecovered();

@@ -11,7 +11,7 @@ public sealed partial class ConsensusHost
     /// <inheritdoc/>
     public async Task<MemberList> ChangeMembershipAsync(MemberChange change, CancellationToken cancellationToken)
     {
-        if (_disk.Shortage is { } shortage) throw Failures.NoSpace(shortage);
+        RequireRoom();
         await ReadIndexAsync(cancellationToken);
         if (MemberRules.Refusal(Members, change, _options.MaxLearners) is { } refusal) throw refusal;
         if (_options.StrictReconfigCheck && QuorumGuard.Refusal(Members, change, MemberId, _peers.IsConnected) is { } danger) throw danger;
@@ -100,9 +100,8 @@ public sealed partial class ConsensusHost
         {
             if (!Leader.IsLeader || _completion.Task.IsCompleted) return;
             RaftStatus status = await DescribeAsync(CancellationToken.None);
-            MemberProgress best = status.Progress
-                .Where(p => p.Id != MemberId && !p.IsLearner && p.RecentlyActive).OrderByDescending(p => p.Match).FirstOrDefault();
-            if (best.Id != 0) await TransferLeadershipAsync(best.Id, "it is stopping", CancellationToken.None);
+            ulong successor = Successors.Best(status, MemberId, except: _withoutRoom);
+            if (successor != 0) await TransferLeadershipAsync(successor, "it is stopping", CancellationToken.None);
         }
         catch (ConsensusException)
         {

@@ -106,7 +106,7 @@ public sealed partial class ConsensusHost : IConsensus, IPeerReports, ILogSpace,
     public ValueTask<ApplyResult> ProposeAsync(Proposal request, CancellationToken cancellationToken)
     {
         if (request.Length > _options.MaxRequestBytes) throw Failures.TooLarge(request.Length, _options.MaxRequestBytes);
-        if (_disk.Shortage is { } shortage) throw Failures.NoSpace(shortage);
+        RequireRoom();
         return AwaitAsync(_pending.Add(RequestKind.State, request), cancellationToken);
     }
 
@@ -135,7 +135,16 @@ public sealed partial class ConsensusHost : IConsensus, IPeerReports, ILogSpace,
     async Task IPeerReports.ReceiveSnapshotAsync(Message offer, Stream file, CancellationToken cancellationToken)
     {
         SnapshotPoint point = offer.Snapshot ?? throw new InvalidDataException("an offer without a snapshot");
-        if (point.Index > AppliedIndex) await _files.ReceiveAsync(point, file, cancellationToken);
+        try
+        {
+            if (point.Index > AppliedIndex) await _files.ReceiveAsync(point, file, cancellationToken);
+        }
+        catch (IOException)
+        {
+            _core.SnapshotFailed(point.Index);
+            throw;
+        }
+
         await _inbox.ReceiveAsync(offer, more: false, cancellationToken);
     }
 

@@ -28,11 +28,10 @@ internal sealed partial class CoreLoop
         _ticksToNextHandOver = Math.Max(0, _ticksToNextHandOver - ticks);
         TimeSpan stall = pace.Stall;
         if (_core.Role != RaftRole.Leader || _ticksToNextHandOver > 0 || stall < _options.TickInterval * _options.ElectionTicks) return;
-        MemberProgress best = _core.Status().Progress
-            .Where(p => p.Id != _options.Self.Id && !p.IsLearner && p.RecentlyActive).OrderByDescending(p => p.Match).FirstOrDefault();
-        if (best.Id == 0) return;
+        ulong successor = Successors.Best(_core.Status(), _options.Self.Id, except: []);
+        if (successor == 0) return;
         _ticksToNextHandOver = _options.ElectionTicks * HandOverInterval;
-        HandOver(best.Id, string.Create(CultureInfo.InvariantCulture, $"its disk has been stalled for {stall.TotalMilliseconds:0} ms"));
+        HandOver(successor, string.Create(CultureInfo.InvariantCulture, $"its disk has been stalled for {stall.TotalMilliseconds:0} ms"));
     }
 
     /// <summary>Forgets a handover that failed. Otherwise it would be reported as the reason for the next leader change.</summary>

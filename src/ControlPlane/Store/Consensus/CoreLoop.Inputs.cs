@@ -19,8 +19,9 @@ internal sealed partial class CoreLoop
         if (ticks > 1 && _core.Role == RaftRole.Leader) LateHeartbeats++;
         CheckHandOver(ticks);
         CheckDiskPace(ticks);
+        CheckAside();
         _core.MinEntriesForFurtherRound = _pace.MinEntriesForFurtherRound;
-        for (int i = 0; i < ticks; i++) _core.Tick();
+        for (int i = 0; i < ticks && !_isDeaf; i++) _core.Tick();
         if (_options.CampaignsFirst) SkipFirstElectionTimeout();
         _snapshotRequestTicks = Math.Max(0, _snapshotRequestTicks - ticks);
         ulong leader = _leadership.Now.LeaderId;
@@ -50,6 +51,7 @@ internal sealed partial class CoreLoop
     /// <summary>A snapshot is finished only when the state machine has it too.</summary>
     private void Finish(DiskWork.Store work)
     {
+        NoteStored(work.Ready);
         if (work.Ready.Snapshot is { } point)
         {
             _applier.Enqueue(new ApplyWork.InstallSnapshot(point));
@@ -99,7 +101,7 @@ internal sealed partial class CoreLoop
         for (int i = 0; i < MaxMessagesAtOnce; i++)
         {
             if (!_inbox.TryTake(out Message? message)) return;
-            _core.Step(message);
+            if (!_isDeaf) _core.Step(message);
         }
 
         _inbox.Wake();
@@ -113,6 +115,12 @@ internal sealed partial class CoreLoop
     private void Propose(PendingProposal pending)
     {
         if (pending.Task.IsCompleted) return;
+        if (IsAside)
+        {
+            _pending.Fail(pending, Failures.NoLeader());
+            return;
+        }
+
         ProposeOutcome outcome = pending.Change is { } change ? _core.ProposeConfChange(change) : _core.Propose(pending.Data);
         switch (outcome)
         {
@@ -147,6 +155,6 @@ internal sealed partial class CoreLoop
     private void TakeReads()
     {
         ulong number = _reads.NextRound();
-        if (number != 0 && !_core.ReadIndex(number)) _reads.Postpone(number);
+        if (number != 0 && (IsAside || !_core.ReadIndex(number))) _reads.Postpone(number);
     }
 }

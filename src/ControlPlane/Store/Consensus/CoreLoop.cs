@@ -48,6 +48,7 @@ internal sealed partial class CoreLoop : ITurnLoop
     {
         _core = core;
         _firstTerm = core.Term;
+        _stored = core.LastIndex;
         _inbox = inbox;
         _disk = disk;
         _applier = applier;
@@ -102,7 +103,7 @@ internal sealed partial class CoreLoop : ITurnLoop
 
     private void HandOut()
     {
-        while (_installing is null && _underWay.Count < MaxReadysUnderWay && _core.HasReady)
+        while (!_isDeaf && _installing is null && _underWay.Count < MaxReadysUnderWay && _core.HasReady)
         {
             Ready ready = _core.Ready();
             NoteLeader(ready);
@@ -144,6 +145,7 @@ internal sealed partial class CoreLoop : ITurnLoop
     {
         LeaderInfo known = _leadership.Now;
         bool isLeader = ready.Role == RaftRole.Leader;
+        if (IsAside && !isLeader) return;
         if (known.LeaderId == ready.Leader && known.Term == ready.Term && known.IsLeader == isLeader) return;
         _pace.Forget();
         _leadership.Change(ready.Leader, ready.Term, isLeader, _core.Cause, _handOverReason);

@@ -16,6 +16,11 @@ internal sealed class DiskPace(TimeProvider time)
 
     private long _since;
     private double _average;
+    private volatile bool _isFull;
+
+    /// <summary>Whether the disk is about to refuse writes. Such a member stands for election as late as one with the slowest disk.
+    /// </summary>
+    public bool IsFull { get => _isFull; set => _isFull = value; }
 
     /// <summary>How long a write with its sync takes, averaged over about ten.</summary>
     public TimeSpan Average => TimeSpan.FromSeconds(Volatile.Read(ref _average));
@@ -39,6 +44,7 @@ internal sealed class DiskPace(TimeProvider time)
     /// <summary>Ticks by which an election should wait for this disk; 0 if the disk keeps up with the heartbeats.</summary>
     public int ExtraElectionTicks(TimeSpan tick, int atMost)
     {
+        if (_isFull) return atMost;
         TimeSpan slow = Average > Stall ? Average : Stall;
         return slow < tick / 2 ? 0 : (int)Math.Min(atMost, Math.Ceiling(slow / tick * WritesPerElection));
     }

@@ -35,12 +35,16 @@ internal sealed class LeaderHistory(TimeProvider time, MetricRegistry metrics)
 
     /// <param name="cause">The cause according to the core.</param>
     /// <param name="handOverReason">Why this member gave up leadership itself; null if it did not.</param>
-    public LeaderChange Add(LeaderInfo now, LeaderCause cause, string? handOverReason)
+    public LeaderChange Add(LeaderInfo now, LeaderCause cause, string? handOverReason) =>
+        Add(now, Describe(now, cause, handOverReason), handOverReason is not null && !now.IsLeader ? "handed_over" : Label(cause.Kind));
+
+    public LeaderChange AddAside(LeaderInfo now, string why) => Add(now, $"this member has stepped aside because {why}", "stepped_aside");
+
+    private LeaderChange Add(LeaderInfo now, string reason, string label)
     {
-        string reason = Describe(now, cause, handOverReason);
         var change = new LeaderChange(time.GetUtcNow(), now.Term, now.LeaderId, reason);
         _list = [change, .. _list.Take(Kept - 1)];
-        _changes.With(handOverReason is not null && !now.IsLeader ? "handed_over" : Label(cause.Kind)).Increment();
+        _changes.With(label).Increment();
         return change;
     }
 

@@ -29,9 +29,15 @@ internal sealed class Leadership(LeaderInfo initial, LeaderHistory history, Cons
         metrics.IsLearner.Set(isLearner ? 1 : 0);
     }
 
+    /// <summary>This member no longer follows the leader, until <see cref="Change"/> is called.</summary>
+    public void StepAside(ulong term, string why) => Publish(0, term, isLeader: false, now => history.AddAside(now, why));
+
     /// <param name="cause">The cause according to the core.</param>
     /// <param name="handOverReason">Why this member gave up leadership itself; null if it did not.</param>
-    public void Change(ulong leader, ulong term, bool isLeader, LeaderCause cause, string? handOverReason)
+    public void Change(ulong leader, ulong term, bool isLeader, LeaderCause cause, string? handOverReason) =>
+        Publish(leader, term, isLeader, now => history.Add(now, cause, handOverReason));
+
+    private void Publish(ulong leader, ulong term, bool isLeader, Func<LeaderInfo, LeaderChange> record)
     {
         LeaderInfo now;
         lock (_gate)
@@ -44,7 +50,7 @@ internal sealed class Leadership(LeaderInfo initial, LeaderHistory history, Cons
         metrics.IsLeader.Set(now.IsLeader ? 1 : 0);
         metrics.Term.Set(now.Term);
         if (now.HasLeader) metrics.LeaderChanges.Increment();
-        string reason = history.Add(now, cause, handOverReason).Reason;
+        string reason = record(now).Reason;
         if (now.IsLeader) ConsensusLog.BecameLeader(log, now.Term, reason);
         else if (now.HasLeader) ConsensusLog.LeaderElected(log, now.LeaderId.ToString("x", CultureInfo.InvariantCulture), now.Term, reason);
         else ConsensusLog.LeaderLost(log, now.Term, reason);

@@ -93,7 +93,7 @@ internal sealed class StoreNode(IConsensus consensus, StoreStateMachine state, S
     /// <summary>Fails if the data exceeds the quota, and raises the alarm for all members.</summary>
     public async ValueTask RequireSpaceAsync(IMessage request)
     {
-        if (Space?.State.DiskShortage is not null
+        if (Space is { StopsWrites: true }
             && (state.Alarms.IsRaised(AlarmType.Nospace) || await Space.IsSpaceShortAsync(CancellationToken.None)))
             throw StoreError.NoSpace.ToException();
         if (!ExceedsQuota(request)) return;

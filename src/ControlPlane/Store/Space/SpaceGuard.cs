@@ -8,10 +8,10 @@ using MiniKube.Machinery.Hosting.Metrics;
 namespace MiniKube.ControlPlane.Store.Space;
 
 /// <summary>
-/// Monitors the quota and the disk of one member, and warns at 70% and 95% of the quota. When the disk is full, it releases the reserve,
-/// raises the NOSPACE alarm for the whole cluster (which ends writes, but not reads, deletes and compaction), and frees garbage among the
-/// values and, as soon as there is room for a snapshot, the log before it. When there is space again, it restores the reserve and, if
-/// configured, clears its alarm.
+/// Monitors the quota and the disk of one member, and warns at 70% and 95% of the quota. When the disk is full while a majority of the
+/// store has room, the member only gives up leadership. Otherwise it releases the reserve, raises the NOSPACE alarm for the whole cluster
+/// (which ends writes, but not reads, deletes and compaction), and frees garbage among the values and, as soon as there is room for a
+/// snapshot, the log before it. When there is space again, it restores the reserve and, if configured, clears its alarm.
 /// </summary>
 internal sealed class SpaceGuard
 {
@@ -43,6 +43,11 @@ internal sealed class SpaceGuard
 
     /// <summary>The result of the last check.</summary>
     public SpaceState State => _current;
+
+    /// <summary>Whether this member's disk is full, and the others cannot do without it.</summary>
+    public bool StopsWrites => _current.DiskShortage is not null && Disks?.HasMajorityWithRoom != true;
+
+    private IDiskReports? Disks => _consensus as IDiskReports;
 
     /// <summary>Creates the guard of a member.</summary>
     public static SpaceGuard For(StoreOptions options, long quota, StoreParts parts, ILogger log)
@@ -79,7 +84,7 @@ internal sealed class SpaceGuard
     {
         var reading = await MeasureAsync(cancellationToken);
         Note(reading);
-        return reading.DiskShortage is not null;
+        return StopsWrites;
     }
 
     /// <summary>Measures the space and acts on the result.</summary>
@@ -91,8 +96,8 @@ internal sealed class SpaceGuard
         if (reading.DiskShortage is { } shortage) await HandleShortageAsync(shortage, wasRaised, cancellationToken);
         else if (reading.DiskFree >= (reading.LowWater * 2) + _reserve.Bytes && _reserve.IsMissing && _reserve.TryHold())
             SpaceLog.ReserveHeld(_log, _reserve.Bytes);
-        if (_autoDisarm && _consensus.Leader.IsLeader && AlarmOfRemovedMember() is { } left)
-            await AlarmAsync(left, AlarmRequest.Types.AlarmAction.Deactivate, cancellationToken);
+        if (_autoDisarm && _consensus.Leader.IsLeader && await FindNeedlessAlarmAsync(reading, cancellationToken) is { } other)
+            await AlarmAsync(other, AlarmRequest.Types.AlarmAction.Deactivate, cancellationToken);
         if (!OwnAlarm()) return;
         if (!reading.IsDiskSettled || _reserve.IsMissing)
         {
@@ -110,6 +115,8 @@ internal sealed class SpaceGuard
         var before = _current;
         var note = reading.DiskShortage ?? (reading.Level == SpaceLevel.Ample ? null : $"{reading.Ratio * 100:0}% of the quota is used");
         _current = new SpaceState(reading.Level, reading.DiskShortage, note);
+        if ((before.DiskShortage is null) != (reading.DiskShortage is null)) Disks?.IsDiskFull = reading.DiskShortage is not null;
+        if (before.DiskShortage is null && reading.DiskShortage is { } shortage) SpaceLog.DiskFull(_log, shortage);
         if (reading.Level > before.Level) SpaceLog.Filling(_log, reading.Ratio * 100, reading.Used, reading.Quota);
         else if (reading.Level < before.Level) SpaceLog.Emptying(_log, reading.Ratio * 100, reading.Used, reading.Quota);
         if (before.DiskShortage is not null && reading.DiskShortage is null) SpaceLog.DiskHasSpace(_log, reading.DiskFree);
@@ -126,6 +133,17 @@ internal sealed class SpaceGuard
 
     private async Task HandleShortageAsync(string shortage, bool wasRaised, CancellationToken cancellationToken)
     {
+        if (Disks is { } disks)
+        {
+            await disks.AskOthersAsync(cancellationToken);
+            if (disks.HasMajorityWithRoom)
+            {
+                // The reserve is kept for the moment when a second disk fills up. Whatever fills this one would take it at once.
+                await disks.StepAsideAsync(cancellationToken);
+                return;
+            }
+        }
+
         if (_reserve.Release()) SpaceLog.ReserveReleased(_log, shortage, _reserve.Bytes);
         if (!wasRaised) await AlarmAsync(_consensus.MemberId, AlarmRequest.Types.AlarmAction.Activate, cancellationToken);
     }
@@ -169,10 +187,20 @@ internal sealed class SpaceGuard
         await _consensus.ProposeAsync(StoreCommand.Encode(request, Caller.Store), cancellationToken);
     }
 
-    /// <summary>A removed member cannot clear its alarm any more. The others raise their own if they are short of space.</summary>
-    private ulong? AlarmOfRemovedMember() =>
-        _state.Alarms.All.FirstOrDefault(
-            a => a.Alarm == AlarmType.Nospace && !_consensus.Members.Members.Any(m => m.Id == a.MemberID))?.MemberID;
+    /// <summary>Finds another member whose alarm can end although that member cannot end it: it was removed, or it is full or down while
+    /// a majority has room again. The others raise their own alarms if they are short of space.</summary>
+    private async Task<ulong?> FindNeedlessAlarmAsync(SpaceReading reading, CancellationToken cancellationToken)
+    {
+        var raisers = _state.Alarms.All.Where(a => a.Alarm == AlarmType.Nospace).Select(a => a.MemberID).ToList();
+        var removed = raisers.FindAll(id => _consensus.Members.Find(id) is null);
+        if (removed.Count > 0) return removed[0];
+        if (raisers.Count == 0 || !reading.IsSettled || Disks is not { } disks) return null;
+
+        await disks.AskOthersAsync(cancellationToken);
+        var voters = _consensus.Members.Members.Count(member => !member.IsLearner);
+        var hasMajority = voters - disks.WithoutRoom.Count > voters / 2;
+        return hasMajority ? raisers.Intersect(disks.WithoutRoom).Cast<ulong?>().FirstOrDefault() : null;
+    }
 
     private bool OwnAlarm() => _state.Alarms.All.Any(a => a.MemberID == _consensus.MemberId && a.Alarm == AlarmType.Nospace);
 }

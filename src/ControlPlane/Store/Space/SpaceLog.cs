@@ -30,4 +30,7 @@ internal static partial class SpaceLog
 
     [LoggerMessage(307, LogLevel.Warning, "Could not free the space of old values and log segments; trying again")]
     public static partial void FreeingFailed(ILogger log, Exception error);
+
+    [LoggerMessage(308, LogLevel.Warning, "The disk is full: {Reason}. Writes go on only while a majority of the members has room")]
+    public static partial void DiskFull(ILogger log, string reason);
 }

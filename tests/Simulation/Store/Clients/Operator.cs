@@ -24,7 +24,7 @@ internal sealed class Operator(StoreWorld world) : Client(world, "operator")
         foreach (Member member in list.Members) World.Join(member.Id);
         foreach (SimMember gone in World.Members.Where(m => list.Removed.Contains(m.Id)).ToArray()) gone.Retire();
         if (Choose(list) is { } change) Change(change);
-        else if (Random.Next(3) == 0) Transfer(list);
+        else if (Random.Next(3) == 0 && !World.HasSickMinority) Transfer(list);
         else Rest(Random.NextInt64(1_500_000));
     }
 

@@ -9,14 +9,14 @@ internal sealed class LogDisk(Machine machine, MemoryWalDisk disk) : IWalDisk
     public IReadOnlyList<string> List() => machine.Do(disk.List);
 
     public IWalFile Create(string name, long size, bool throttled = false) =>
-        machine.Do<IWalFile>(() => new LogFile(machine, disk.Create(name, size)));
+        machine.Change<IWalFile>(() => new LogFile(machine, disk.Create(name, size)));
 
     /// <summary>Does not count towards a power cut: how often the log reads its entries again depends on the garbage collector.</summary>
     public IWalFile Open(string name) => machine.IsOff ? throw new Engine.PowerCutException() : new LogFile(machine, disk.Open(name));
 
-    public void Rename(string from, string to) => machine.Do(() => disk.Rename(from, to));
+    public void Rename(string from, string to) => machine.Change(() => disk.Rename(from, to));
 
-    public void Delete(string name) => machine.Do(() => disk.Delete(name));
+    public void Delete(string name) => machine.Change(() => disk.Delete(name));
 
     private sealed class LogFile(Machine machine, IWalFile file) : IWalFile
     {
@@ -31,10 +31,10 @@ internal sealed class LogDisk(Machine machine, MemoryWalDisk disk) : IWalDisk
         public void Write(long offset, ReadOnlySpan<byte> bytes)
         {
             byte[] copy = bytes.ToArray();
-            machine.Do(() => file.Write(offset, copy));
+            machine.Change(() => file.Write(offset, copy));
         }
 
-        public void Sync() => machine.Do(file.Sync);
+        public void Sync() => machine.Change(file.Sync);
 
         public void Dispose() => file.Dispose();
     }

@@ -4,6 +4,22 @@ using MiniKube.Store.Tests.Wal;
 
 namespace MiniKube.Simulation.Tests.Store.Disks;
 
+/// <summary>The ways in which a disk can be sick for a while, without losing what it has synced.</summary>
+public enum DiskSickness
+{
+    None,
+    Full,
+
+    /// <summary>Reads work, and every change fails.</summary>
+    ReadOnly,
+
+    /// <summary>Half of all changes fail, before or after they have had their effect.</summary>
+    IoErrors,
+
+    /// <summary>No sync of the log returns.</summary>
+    Hangs,
+}
+
 /// <summary>
 /// A member's machine. Its log segments and snapshot files outlive the processes. The power can be cut before or after any disk operation.
 /// </summary>
@@ -33,7 +49,12 @@ internal sealed class Machine
     public bool IsOff { get; private set; }
 
     /// <summary>There is no space for new data.</summary>
-    public bool IsFull { get; private set; }
+    public bool IsFull => Sickness == DiskSickness.Full;
+
+    public DiskSickness Sickness { get; private set; }
+
+    /// <summary>An operation has failed since the process started, so the process may end.</summary>
+    public bool HasFailedOperation { get; private set; }
 
     /// <summary>Bits were flipped, so the member may refuse to start.</summary>
     public bool IsDamaged { get; private set; }
@@ -53,12 +74,12 @@ internal sealed class Machine
         _snapshots.Crash(_random);
     }
 
-    public void PowerOn() => IsOff = false;
+    public void PowerOn() => (IsOff, HasFailedOperation) = (false, false);
 
-    public void Fill(bool full)
+    public void Become(DiskSickness sickness)
     {
-        IsFull = full;
-        _log.FreeBytes = full ? 0 : long.MaxValue;
+        Sickness = sickness;
+        _log.FreeBytes = IsFull ? 0 : long.MaxValue;
     }
 
     /// <summary>Flips one bit in a random file, if there is one.</summary>
@@ -87,9 +108,26 @@ internal sealed class Machine
         throw new PowerCutException();
     }
 
-    public void Do(Action operation) => Do(() =>
+    /// <summary>Performs an operation that changes the disk.</summary>
+    public T Change<T>(Func<T> operation) => Do(() =>
+    {
+        if (Sickness == DiskSickness.ReadOnly) Fail("Read-only file system");
+        bool fails = Sickness == DiskSickness.IoErrors && _random.Next(2) == 0;
+        if (!fails) return operation();
+        if (_random.Next(2) == 0) operation();
+        Fail("Input/output error");
+        return default!;
+    });
+
+    public void Change(Action operation) => Change(() =>
     {
         operation();
         return 0;
     });
+
+    private void Fail(string message)
+    {
+        HasFailedOperation = true;
+        throw new IOException(message);
+    }
 }

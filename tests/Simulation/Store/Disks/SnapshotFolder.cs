@@ -14,19 +14,19 @@ internal sealed class SnapshotFolder(Machine machine) : ISnapshotFolder
     public Stream? Open(string name) => machine.Do(() =>
         _files.TryGetValue(name, out Content? file) ? new MemoryStream(file.Bytes.ToArray(), writable: false) : null);
 
-    public DurableStream Create(string name) => machine.Do(() =>
+    public DurableStream Create(string name) => machine.Change(() =>
     {
         if (machine.IsFull) throw new IOException("No space left on device");
         return new Target(machine, _files[name] = new Content());
     });
 
-    public void Rename(string from, string to) => machine.Do(() =>
+    public void Rename(string from, string to) => machine.Change(() =>
     {
         _files[to] = _files[from];
         _files.Remove(from);
     });
 
-    public void Delete(string name) => machine.Do(() => _files.Remove(name));
+    public void Delete(string name) => machine.Change(() => _files.Remove(name));
 
     public void Crash(Random random)
     {
@@ -70,13 +70,13 @@ internal sealed class SnapshotFolder(Machine machine) : ISnapshotFolder
             set => throw new NotSupportedException();
         }
 
-        public override void Sync() => machine.Do(() => content.Synced = (int)content.Bytes.Length);
+        public override void Sync() => machine.Change(() => content.Synced = (int)content.Bytes.Length);
 
         public override void Flush()
         {
         }
 
-        public override void Write(byte[] buffer, int offset, int count) => machine.Do(() =>
+        public override void Write(byte[] buffer, int offset, int count) => machine.Change(() =>
         {
             if (machine.IsFull) throw new IOException("No space left on device");
             content.Bytes.Write(buffer, offset, count);

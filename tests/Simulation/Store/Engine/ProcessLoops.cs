@@ -7,14 +7,18 @@ namespace MiniKube.Simulation.Tests.Store.Engine;
 /// meanwhile.
 /// </summary>
 /// <param name="diskMicros">Returns the duration of a sync.</param>
+/// <param name="hangs">Whether syncs do not return at present.</param>
 /// <param name="reportsEarly">The planted bug: writes are reported as durable before they are.</param>
-internal sealed class ProcessLoops(Process process, ProcessClock clock, Func<long> diskMicros, bool reportsEarly) : ILoopRunner
+internal sealed class ProcessLoops(Process process, ProcessClock clock, Func<long> diskMicros, Func<bool> hangs, bool reportsEarly)
+    : ILoopRunner
 {
-    public ILoopThread Create(string name) => new Turns(process, clock, diskMicros, reportsEarly);
+    public ILoopThread Create(string name) => new Turns(process, clock, diskMicros, hangs, reportsEarly);
 
-    private sealed class Turns(Process process, ProcessClock clock, Func<long> diskMicros, bool reportsEarly) : ILoopThread
+    private sealed class Turns(Process process, ProcessClock clock, Func<long> diskMicros, Func<bool> hangs, bool reportsEarly)
+        : ILoopThread
     {
         private const int LongestWake = 40;
+        private const int HangStep = 50_000;
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private CancellationToken _cancellationToken;
         private ITurnLoop? _loop;
@@ -56,18 +60,26 @@ internal sealed class ProcessLoops(Process process, ProcessClock clock, Func<lon
             if (!disk.Write()) return disk.Turn();
             _isSyncing = true;
             if (reportsEarly) disk.Report();
-            process.Later(diskMicros(), () => Guard(() =>
-            {
-                _isSyncing = false;
-                if (!reportsEarly)
-                {
-                    disk.Sync();
-                    disk.Report();
-                }
+            process.Later(diskMicros(), () => Guard(() => FinishSync(disk)));
+            return true;
+        }
 
-                Wake();
+        private bool FinishSync(DiskWriter disk)
+        {
+            if (hangs())
+            {
+                process.Later(HangStep, () => Guard(() => FinishSync(disk)));
                 return true;
-            }));
+            }
+
+            _isSyncing = false;
+            if (!reportsEarly)
+            {
+                disk.Sync();
+                disk.Report();
+            }
+
+            Wake();
             return true;
         }
 

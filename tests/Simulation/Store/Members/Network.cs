@@ -65,6 +65,10 @@ internal sealed class Network(EventQueue queue, Random random, StoreSettings set
     /// <summary>The time that a message takes.</summary>
     public long Delay() => 100 + random.NextInt64((IsCalm ? 1 : settings.MaxDelayMillis) * 1000L);
 
+    /// <summary>What a member answers when another asks about its disk. One that cannot be reached counts as having no room.</summary>
+    public bool HasRoom(ulong from, ulong to) => !Cuts.Contains((from, to)) && !Cuts.Contains((to, from))
+        && _members.GetValueOrDefault(to)?.Reports is { HasRoom: true };
+
     private bool IsLost(Message message) =>
         Cuts.Contains((message.From, message.To)) || (!IsCalm && random.NextDouble() < settings.Loss);
 
@@ -157,6 +161,9 @@ internal sealed class NetworkPort(Network network, SimMember member, Process pro
         if (_known.Contains(message.To) || _heard.Contains(message.To)) network.Send(member, process, fault?.Falsify(message) ?? message);
         else if (message.Type == MessageType.Snapshot) member.Reports!.SnapshotSent(message.To, false);
     }
+
+    public Task<bool?> HasRoomAsync(ulong memberId, CancellationToken cancellationToken) =>
+        Task.FromResult<bool?>(network.HasRoom(member.Id, memberId));
 
     public void SetMembers(MemberList members)
     {

@@ -159,7 +159,7 @@ internal sealed class SimMember
         }
     }
 
-    /// <summary>A process may only stop by itself because its disk was damaged.</summary>
+    /// <summary>A process may only stop by itself because its disk was damaged, or is sick.</summary>
     private void Ended(Exception end)
     {
         bool damaged =
@@ -167,7 +167,7 @@ internal sealed class SimMember
                 && end is WalCorruptException or InvalidDataException or EndOfStreamException
                     or Google.Protobuf.InvalidProtocolBufferException or FormatException;
         if (Machine.IsDamaged && damaged) Refuses = end.Message;
-        else if (!(Machine.IsFull && end is IOException)) _world.Break(end);
+        else if (!((Machine.IsFull || Machine.HasFailedOperation) && end is IOException)) _world.Break(end);
         _world.Trace.Note(damaged ? "refuses its damaged disk" : "gives up", Id, detail: end.Message);
         Die("ends");
     }
@@ -204,7 +204,8 @@ internal sealed class SimMember
         Time = clock,
         Background = new ProcessScheduler(process),
         Snapshots = new ProcessScheduler(process),
-        Loops = new ProcessLoops(process, clock, DiskMicros, _world.Settings.Bug == StoreBug.AckBeforeSync),
+        Loops = new ProcessLoops(
+            process, clock, DiskMicros, () => Machine.Sickness == DiskSickness.Hangs, _world.Settings.Bug == StoreBug.AckBeforeSync),
         Storage = Machine.Storage,
     };
 

@@ -108,6 +108,10 @@ public sealed class GrpcPeers(PeerOptions options) : IPeerTransport
             : Task.FromResult<HistoryHash?>(null);
 
     /// <inheritdoc/>
+    public Task<bool?> HasRoomAsync(ulong memberId, CancellationToken cancellationToken) =>
+        _links.TryGetValue(memberId, out PeerLink? link) ? link.HasRoomAsync(cancellationToken) : Task.FromResult<bool?>(false);
+
+    /// <inheritdoc/>
     public Task ForwardAsync(ulong leaderId, MemberChange change, CancellationToken cancellationToken) =>
         _links.TryGetValue(leaderId, out PeerLink? link) ? link.ForwardAsync(change, cancellationToken) : throw Failures.NoLeader();
 

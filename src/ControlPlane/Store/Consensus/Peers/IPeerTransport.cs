@@ -36,6 +36,9 @@ public interface IPeerTransport : IAsyncDisposable
     /// <summary>Another member's hash of its keys up to a revision; null if it cannot be reached or does not support this.</summary>
     Task<HistoryHash?> HashAsync(ulong memberId, long revision, CancellationToken cancellationToken) => Task.FromResult<HistoryHash?>(null);
 
+    /// <summary>Whether another member can store entries. False if it is not connected, and null if it has not answered in time.</summary>
+    Task<bool?> HasRoomAsync(ulong memberId, CancellationToken cancellationToken) => Task.FromResult<bool?>(IsConnected(memberId));
+
     /// <summary>Forwards a membership change to the leader. Completes when the leader has applied it.</summary>
     /// <exception cref="ConsensusException">The leader refused the change or cannot be reached.</exception>
     Task ForwardAsync(ulong leaderId, MemberChange change, CancellationToken cancellationToken) => throw Failures.NotLeader();
@@ -52,6 +55,9 @@ public interface IPeerReports
 
     /// <summary>The members as of the last applied entry.</summary>
     MemberList Members { get; }
+
+    /// <summary>False while this member's disk is full, or takes no writes.</summary>
+    bool HasRoom => true;
 
     /// <summary>A message arrived. Completes when there is room for the next one, so that the sender is slowed down.</summary>
     /// <param name="more">Another message follows immediately, and both are processed together.</param>

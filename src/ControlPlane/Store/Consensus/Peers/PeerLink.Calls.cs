@@ -25,6 +25,23 @@ internal sealed partial class PeerLink
         }
     }
 
+    /// <summary>See <see cref="IPeerTransport.HasRoomAsync"/>.</summary>
+    public async Task<bool?> HasRoomAsync(CancellationToken cancellationToken)
+    {
+        if (_channel is not { } channel || !_isConnected) return false;
+        try
+        {
+            ClusterDescription answer = await new Peer.PeerClient(channel)
+                .DescribeClusterAsync(new DescribeClusterRequest(), cancellationToken: cancellationToken);
+            return !answer.LacksRoom;
+        }
+        catch (Exception failure) when (
+            failure is RpcException or IOException or OperationCanceledException or ObjectDisposedException or HttpRequestException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Measures the duration of a small call, if the connection is open.</summary>
     public async Task ProbeAsync()
     {

@@ -66,6 +66,7 @@ internal sealed class PeerService(
             ClusterId = reports.ClusterId,
             LowestProtocol = (uint)options.Protocol.Lowest,
             HighestProtocol = (uint)options.Protocol.Highest,
+            LacksRoom = !reports.HasRoom,
         };
         description.Members.AddRange(reports.Members.Members.Select(MemberRecords.ToRecord));
         return Task.FromResult(description);
