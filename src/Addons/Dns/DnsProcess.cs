@@ -32,8 +32,9 @@ internal static class DnsProcess
         using var forwarder = new Forwarder(servers, new NameServerClient(), TimeProvider.System, log);
         metrics.Observe(forwarder);
 
+        var nodes = new InformerFactory(client, logs, TimeProvider.System);
         var handler = new QueryHandler(() => watcher.HasSynced ? watcher.Records : null, forwarder, metrics, TimeProvider.System)
-        { Settings = () => custom.Settings, Log = log };
+        { Settings = () => custom.Settings, Nodes = NodeNames.Watch(nodes), Log = log };
         var address = new IPEndPoint(IPAddress.Parse(options.BindAddress), options.Port);
         using var udp = new UdpServer(handler, TimeProvider.System, log);
         using var tcp = new TcpServer(udp.Bind(address), handler, log);
@@ -47,6 +48,7 @@ internal static class DnsProcess
         await new LoopGroup()
             .Add("watcher", token => watcher.RunAsync(client, TimeProvider.System, token))
             .Add("custom settings", token => FollowSettingsAsync(watcher, custom, new(client, logs, TimeProvider.System), token))
+            .Add("nodes", nodes.RunAsync)
             .Add("events", events.RunAsync)
             .Add("DNS over UDP", udp.RunAsync)
             .Add("DNS over TCP", tcp.RunAsync)

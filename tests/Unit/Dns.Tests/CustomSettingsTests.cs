@@ -3,8 +3,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Addons.Dns.Custom;
 using MiniKube.Addons.Dns.Forwarding;
+using MiniKube.Addons.Dns.Records;
 using MiniKube.Addons.Dns.Serving;
 using MiniKube.Addons.Dns.Wire;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.Dns.Tests;
@@ -28,7 +30,11 @@ public sealed class CustomSettingsTests : INameServerClient, IDisposable
         _forwarder = new Forwarder([IPEndPoint.Parse("192.0.2.1:53")], this, _time, NullLogger.Instance);
         var metrics = new DnsMetrics(_registry, 53);
         metrics.Observe(_forwarder);
-        _handler = new QueryHandler(() => SmallCluster.Records, _forwarder, metrics, _time) { Settings = () => _settings };
+        _handler = new QueryHandler(() => SmallCluster.Records, _forwarder, metrics, _time)
+        {
+            Settings = () => _settings,
+            Nodes = new NodeNames(name => name == "m1" ? new Node { Status = new() { Addresses = [new() { Address = "10.5.5.5" }] } } : null),
+        };
     }
 
     public void Dispose() => _forwarder.Dispose();
@@ -47,6 +53,9 @@ public sealed class CustomSettingsTests : INameServerClient, IDisposable
     [InlineData("rewrite name www.example.com site.shop.svc.cluster.local", "www.example.com", "ServFail")]
     [InlineData("forward . 192.0.2.7 {\n except corp\n}", "a.test", "192.0.2.7")]
     [InlineData("forward . 192.0.2.7 {\n except corp\n}", "a.corp", "192.0.2.1")]
+    [InlineData("", "m1", "10.5.5.5")]
+    [InlineData("", "m2", "192.0.2.1")]
+    [InlineData("hosts {\n 10.1.1.1 m1\n fallthrough\n}", "m1", "10.1.1.1")]
     [InlineData(Hosts, "nas.test", "10.1.1.1")]
     [InlineData(Hosts, "nas.test", "", RecordType.AAAA)]
     [InlineData(Hosts, Api, "10.96.0.1")]

@@ -48,6 +48,8 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
 
     internal Func<CustomSettings> Settings { get; init; } = () => CustomSettings.None;
 
+    internal NodeNames? Nodes { get; init; }
+
     /// <summary>Receives the queries of blocks that have <c>log</c>.</summary>
     internal ILogger? Log { get; init; }
 
@@ -94,6 +96,7 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
             return new(block.Zone, plugin, await WithTargetAsync(own, query, lookup, cancellationToken));
         if (!block.IsWithin(lookup.Cluster.Zone) && lookup.Cluster.Find(query.Name, query.Type, lookup.Limit) is { } answer)
             return new(lookup.Cluster.Zone, "kubernetes", await WithTargetAsync(answer, query, lookup, cancellationToken));
+        if (block.Zone == "." && Nodes?.Find(query.Name, query.Type) is { } node) return new(block.Zone, "hosts", node);
         return new(block.Zone, "forward", null, await ForwardAsync(query, block, lookup.Client, cancellationToken));
     }
 
