@@ -17,7 +17,8 @@ public sealed class DnsTests(LocalClusterFixture cluster)
             return (answer.Output.Contains("10.96.0.1", StringComparison.Ordinal), answer.Output + answer.Error);
         });
         (await InPodAsync("wget -qO- http://web/")).MustSucceed().MustSay("version 1");
-        (await InPodAsync("wget -qO- http://web.default/")).MustSucceed().MustSay("version 1");
+        (await InPodAsync("wget -qO- -T30 http://web.default/")).MustSucceed().MustSay("version 1");
+        (await InPodAsync("nslookup -type=a node-2.")).MustSucceed().MustSay($"Address: {NodeNetwork.Local.NodeIp(2)}");
 
         (await cluster.KubectlAsync("create service clusterip late --clusterip=10.96.0.99 --tcp=80")).MustSucceed();
         await Shell.UntilAsync("the name of a new Service", async () =>

@@ -19,6 +19,9 @@ public static class LocalImages
 
     private static readonly string Page = ShellScripts.Read("web-page.sh");
 
+    private static readonly LayerEntry WgetWithTimeout =
+        new("bin/wget", TarEntryType.RegularFile, Encoding.UTF8.GetBytes(ShellScripts.Read("wget.sh")), Mode: Executable);
+
     private static readonly string[] Folders = ["bin/", "etc/", "root/", "home/", "usr/", "usr/bin/", "var/", "www/", "www/cgi-bin/"];
 
     /// <summary>The archive in a folder.</summary>
@@ -55,11 +58,14 @@ public static class LocalImages
     {
         var file = Programs.Find("busybox") ?? throw new ClusterException("busybox not found; install it: apt-get install busybox");
         var applets = await Tool.RunAsync(file, ["--list"], cancellationToken: cancellationToken).ConfigureAwait(false);
+        var wget = await Tool.RunAsync(file, ["wget", "--help"], cancellationToken: cancellationToken).ConfigureAwait(false);
+        var hasTimeout = (wget.Output + wget.Error).Contains("-T SEC", StringComparison.Ordinal);
         var libraries = await SystemLibraries.NeededByAsync([file], cancellationToken).ConfigureAwait(false);
         return
         [
             .. Busybox(await File.ReadAllBytesAsync(file, cancellationToken).ConfigureAwait(false),
-                applets.Require().Split('\n', StringSplitOptions.RemoveEmptyEntries)),
+                applets.Require().Split('\n', StringSplitOptions.RemoveEmptyEntries))
+                .Select(entry => entry.Path == "bin/wget" && !hasTimeout ? WgetWithTimeout : entry),
             .. libraries.Select(l => new LayerEntry(l.TrimStart('/'), TarEntryType.RegularFile, File.ReadAllBytes(l), Mode: Executable)),
         ];
     }
