@@ -14,6 +14,9 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
     /// <summary>An image that was used or first seen more recently is kept.</summary>
     public TimeSpan MinimumAge { get; init; } = TimeSpan.FromMinutes(2);
 
+    /// <summary>Returns the images that pods mount as volumes. No container names these.</summary>
+    internal Func<IEnumerable<string>> MountedImages { get; init; } = () => [];
+
     /// <param name="underPressure">Asked before each removal: whether room is still wanted.</param>
     /// <returns>Whether an image was removed.</returns>
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
@@ -49,6 +52,10 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
         var used = (await runtime.ListContainersAsync(null, cancellationToken))
             .SelectMany(c => new[] { c.ImageRef, c.Image?.Image ?? "" })
             .ToHashSet(StringComparer.Ordinal);
+        foreach (var name in MountedImages().Distinct().Where(name => ImageName.Parse(name) is not null))
+        {
+            if (await images.ImageStatusAsync(name, cancellationToken) is { } mounted) used.Add(mounted.Id);
+        }
         foreach (var image in all)
         {
             if (used.Contains(image.Id) || image.RepoDigests.Any(used.Contains) || image.RepoTags.Any(used.Contains))

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Devices;
@@ -52,6 +53,8 @@ internal sealed class PodParts : IAsyncDisposable
         UnusedImages = new ImageCollector(parts.Runtime, parts.Runtime, CriRuntime.PauseImage, parts.Time, parts.Log)
         {
             MinimumAge = parts.Settings.Images.MinimumAge,
+            MountedImages = () => Manager!.List().Where(pod => !pod.IsTerminal).SelectMany(pod => pod.Spec?.Volumes ?? [])
+                .Select(volume => volume.Image?.Reference).OfType<string>(),
         };
         _cniRecords = new CniRecords(parts.Settings.CniConfFile, parts.Log);
         _repair = parts.Settings.RegistryConfigDir is null ? null : new ImageRepair(parts.Channel, parts.Time, parts.Log);

@@ -8,6 +8,7 @@ namespace MiniKube.Kubelet.Tests.Cleanup;
 public sealed class ImageCleanupTests : IImageService
 {
     private readonly TestTime _time = new();
+    private readonly List<string> _mounted = [];
     private readonly List<Cri.Image> _images = [];
     private readonly List<string> _warnings = [];
     private int _otherFiles;
@@ -40,6 +41,16 @@ public sealed class ImageCleanupTests : IImageService
     }
 
     [Fact]
+    public async Task An_image_that_a_pod_mounts_as_a_volume_is_in_use()
+    {
+        _mounted.Add("r.example/a:1");
+        var cleanup = await FillAsync(new ImagePolicy { MinimumAge = TimeSpan.Zero });
+        _isUnderPressure = true;
+        await cleanup.RunOnceAsync(default);
+        Assert.Equal("loaded a", Left);
+    }
+
+    [Fact]
     public async Task An_old_image_is_removed_from_an_empty_disk()
     {
         var cleanup = await FillAsync(new ImagePolicy { MaximumAge = TimeSpan.FromSeconds(200) });
@@ -54,7 +65,8 @@ public sealed class ImageCleanupTests : IImageService
     Task IImageService.RemoveImageAsync(string image, CancellationToken cancellationToken) =>
         Task.FromResult(_images.RemoveAll(i => i.Id == image));
 
-    Task<Cri.Image?> IImageService.ImageStatusAsync(string image, CancellationToken cancellationToken) => throw new NotSupportedException();
+    Task<Cri.Image?> IImageService.ImageStatusAsync(string image, CancellationToken cancellationToken) =>
+        Task.FromResult(_images.Find(i => i.RepoTags.Contains(image)));
 
     Task<string> IImageService.PullImageAsync(string image, Cri.AuthConfig? auth, Cri.PodSandboxConfig? sandbox,
         CancellationToken cancellationToken) => throw new NotSupportedException();
@@ -65,6 +77,7 @@ public sealed class ImageCleanupTests : IImageService
         var collector = new ImageCollector(new FakeRuntime(_time), this, "pause", _time, NullLogger.Instance)
         {
             MinimumAge = policy.MinimumAge,
+            MountedImages = () => _mounted,
         };
         foreach (var name in (string[])["loaded", "a", "b", "c"])
         {
