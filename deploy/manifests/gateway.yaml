@@ -87,6 +87,14 @@ kind: IngressClass
 metadata: {name: mk}
 spec: {controller: mk.dev/gateway}
 ---
+# The gateway starts with the first Ingress, when the nodes may be full. It then waits for room instead of taking a user's pod away.
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata: {name: mk-gateway}
+value: 1000000000
+preemptionPolicy: Never
+description: The highest priority that is not reserved for the system, without preemption.
+---
 apiVersion: v1
 kind: PodTemplate
 metadata:
@@ -99,7 +107,7 @@ template:
     annotations: {prometheus.io/scrape: "true", prometheus.io/port: "10254"}
   spec:
     serviceAccountName: mk-gateway
-    priorityClassName: system-cluster-critical
+    priorityClassName: mk-gateway
     tolerations: [{operator: Exists}]
     containers:
     - name: gateway

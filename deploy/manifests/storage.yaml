@@ -31,7 +31,7 @@ rules:
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, patch, watch]}
   - {apiGroups: [""], resources: [nodes], verbs: [list, watch]}
   - {apiGroups: [""], resources: [persistentvolumeclaims/status], verbs: [patch]}
-  - {apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [list, watch]}
+  - {apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [create, list, watch]}
   - {apiGroups: [""], resources: [events], verbs: [create, patch]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -110,6 +110,29 @@ kind: ValidatingAdmissionPolicyBinding
 metadata: {name: mk-local-provisioner}
 spec: {policyName: mk-local-provisioner, validationActions: [Deny]}
 ---
+# The provisioner creates the class local-path when a claim names it, and no other class.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: mk-local-path}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules: [{apiGroups: [storage.k8s.io], apiVersions: [v1], operations: [CREATE], resources: [storageclasses]}]
+  matchConditions:
+  - name: provisioner
+    expression: request.userInfo.username == 'system:serviceaccount:kube-system:mk-local-provisioner'
+  validations:
+  - expression: >-
+      object.metadata.name == 'local-path' && object.provisioner == 'mk.dev/local' && !has(object.metadata.annotations)
+      && !has(object.parameters) && !has(object.mountOptions) && !has(object.allowedTopologies)
+      && object.volumeBindingMode == 'WaitForFirstConsumer'
+    message: the provisioner of a node can only create the class local-path, with its usual settings
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: mk-local-path}
+spec: {policyName: mk-local-path, validationActions: [Deny]}
+---
 # Without its finalizer, a claim could be deleted while a pod uses it. The image would keep its space, and no quota would count it.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -157,7 +180,8 @@ spec:
         env:
         - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
         resources:
-          requests: {cpu: 10m, memory: 50Mi}
+          # With requests, its priority would preempt a user's pod when it starts on a full node.
+          requests: {cpu: "0", memory: "0"}
           limits: {memory: 170Mi}
         securityContext:
           allowPrivilegeEscalation: false

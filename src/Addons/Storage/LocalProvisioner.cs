@@ -35,6 +35,7 @@ internal sealed class LocalProvisioner
     private readonly ILister<PersistentVolume> _volumes;
     private readonly ILister<StorageClass> _classes;
     private readonly ILister<Node> _nodes;
+    private readonly LocalPathClass _localPath;
 
     public LocalProvisioner(ProvisionerOptions options, KubeClient client, InformerFactory informers, IEventRecorder events,
         TimeProvider time, ILogger log)
@@ -48,6 +49,7 @@ internal sealed class LocalProvisioner
         (_claims, _volumes, _classes) = (claims.Lister, volumes.Lister, informers.For<StorageClass>().Lister);
         var nodes = informers.For<Node>(fieldSelector: "metadata.name=" + options.NodeName);
         _nodes = nodes.Lister;
+        _localPath = new LocalPathClass(options.Provisioner, client, claims, _classes, time, log);
         claims.AddHandler(c => _queue.Add(c.Key), (_, c) => _queue.Add(c.Key));
         volumes.AddHandler(VolumeChanged, (_, v) => VolumeChanged(v));
         informers.For<StorageClass>().AddHandler(_ => EnqueueAll());
@@ -59,7 +61,8 @@ internal sealed class LocalProvisioner
         _log.Starting(_options.Provisioner, _options.NodeName, _options.VolumesDir);
         await _informers.WaitForSyncAsync(cancellationToken);
         _log.Synced();
-        await ReconcileLoop.RunAsync(_queue, workers: 2, ReconcileAsync, _log, cancellationToken);
+        await Task.WhenAll(
+            ReconcileLoop.RunAsync(_queue, workers: 2, ReconcileAsync, _log, cancellationToken), _localPath.RunAsync(cancellationToken));
     }
 
     /// <summary>Each resource has its own watch, so a claim can arrive before its volume.</summary>

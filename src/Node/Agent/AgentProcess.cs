@@ -34,7 +34,6 @@ internal static class AgentProcess
             .Add("upkeep", new MachineUpkeep(paths, client, time, log).RunAsync);
         if (spec.Machine.IsControlPlane) loops.Add("membership", new MembershipController(client, informers, time, log).RunAsync);
         if (spec.Machine.IsControlPlane) loops.Add("removal", new RemovalWatch(cluster, time, log).RunAsync);
-        if (spec.Machine.IsControlPlane) loops.Add("provisioner", new ProvisionerStart(client, informers, time, log).RunAsync);
         if (spec.Machine.IsControlPlane) loops.Add("load balancers", new UnservedServices(client, informers, time, log).RunAsync);
         await loops.RunAsync(cancellationToken);
     }

@@ -33,9 +33,6 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
     /// <summary>How long to wait for a pod that is not on these nodes. Its machine may be off, or all nodes may be cordoned.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Whether the control plane runs no provisioner before there is a <see cref="StorageDemand"/>.</summary>
-    public bool AwaitsStorageDemand { get; init; }
-
     /// <summary>The add-ons that are disabled or replaced.</summary>
     public IEnumerable<string> Skipped { get; init; } = [];
 
@@ -74,12 +71,11 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
         }
     }
 
-    /// <summary>Workers have a provisioner, the control plane has DNS, and metrics can be anywhere. The gateway starts on demand, and so
-    /// does the provisioner on a machine of the control plane.</summary>
+    /// <summary>Each node has a provisioner, the control plane has DNS, and metrics can be anywhere. The gateway starts on demand.
+    /// </summary>
     private IEnumerable<string> Absent(List<Pod> pods)
     {
-        string[] names = cluster.Spec.IsWorker ? ["storage"]
-            : AwaitsStorageDemand ? ["dns", "metrics"] : ["dns", "metrics", "storage"];
+        string[] names = cluster.Spec.IsWorker ? ["storage"] : ["dns", "metrics", "storage"];
         return Addon.All.IntersectBy(names.Except(Skipped), addon => addon.Name)
             .Where(addon => !pods.Exists(pod =>
                 AddonObject.ProgramOf(pod.Spec!.Containers![0]) == addon.Program && pod.IsReady && (IsOwn(pod) || addon.Name == "metrics")))

@@ -48,8 +48,6 @@ internal static class MachineAddons
         {
             ("Deployment", true) => ApiJson.ToDocument(OnControlPlane(ApiJson.FromDocument<Deployment>(item))),
             ("Deployment", false) => ApiJson.ToDocument(LeavingFailedNodesEarly(ApiJson.FromDocument<Deployment>(item))),
-            ("DaemonSet", false) when (string?)item["metadata"]!["name"] == "mk-local-provisioner" =>
-                ApiJson.ToDocument(StorageDemand.Restrict(ApiJson.FromDocument<DaemonSet>(item))),
             ("Service", true) => ApiJson.ToDocument(PreferringOwnNode(ApiJson.FromDocument<Service>(item))),
             _ => item,
         };

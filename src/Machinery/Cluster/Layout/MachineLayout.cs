@@ -46,10 +46,8 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         yield return Candidate(SchedulerProcess.Of(1, spec, paths), "scheduler");
     }
 
-    /// <summary>Most control planes are one machine, often on a card that renewals would wear out.</summary>
-    private ProcessSpec Candidate(ProcessSpec process, string kind) => WithFlags(Rename(process, kind),
-        ("--leader-elect-identity", $"{kind}-{machine.Name}"),
-        ("--leader-elect-lone-lease-duration", "20m"));
+    private ProcessSpec Candidate(ProcessSpec process, string kind) =>
+        WithFlags(Rename(process, kind), ("--leader-elect-identity", $"{kind}-{machine.Name}"));
 
     private ProcessSpec Balancer() => Rename(LoadBalancerProcess.Of(spec, paths), "haproxy") with
     {

@@ -70,11 +70,7 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
         await using var client = _machine.IsControlPlane ? cluster.Connect() : cluster.ConnectAsNode();
         var installer = MachineAddons.Installer(cluster, client, null, progress, time);
         if (_machine.IsControlPlane) await installer.FindReplacedAsync(cancellationToken).ConfigureAwait(false);
-        var addons = new AddonReadiness(cluster, client, MachineAddons.Image, time)
-        {
-            Skipped = installer.NotOurs,
-            AwaitsStorageDemand = true,
-        };
+        var addons = new AddonReadiness(cluster, client, MachineAddons.Image, time) { Skipped = installer.NotOurs };
         var missing = await progress.StepAsync("add-ons", () => addons.WaitAsync(cancellationToken),
             left => left.Count == 0 ? "ready" : null).ConfigureAwait(false);
         foreach (var text in missing) progress.Lacks("add-ons", text);

@@ -25,6 +25,11 @@ public sealed class MachinePlanTests
     }
 
     [Fact]
+    public void A_lone_control_plane_has_the_Leases_of_Kubernetes() => Assert.DoesNotContain(
+        Processes(Worker with { IsControlPlane = true }).SelectMany(p => p.Arguments),
+        flag => flag.Contains("lone-lease", StringComparison.Ordinal));
+
+    [Fact]
     public void A_member_that_joins_advertises_its_address_and_names_the_others()
     {
         var processes = Processes(Worker with { IsControlPlane = true, Supervisor = "systemd", InitialCluster = "a=x,store-w=y" });
@@ -89,6 +94,19 @@ public sealed class MachinePlanTests
     }
 
     [Fact]
+    public void An_add_on_that_can_start_on_a_full_node_preempts_no_pod()
+    {
+        var image = new ProgramImage("image", "/dotnet", []);
+        var objects = AddonManifest.Names.SelectMany(name => AddonManifest.Read(name, image, "/volumes")).ToLookup(o => (string?)o["kind"]);
+
+        var provisioner = ApiJson.FromDocument<DaemonSet>(objects["DaemonSet"].Single()).Spec!.Template!.Spec!;
+        Assert.All(provisioner.Containers!.Single().Resources!.Requests!.Values, request => Assert.Equal(0, request.Value));
+        var gateway = objects["PodTemplate"].Single()["template"]!["spec"]!;
+        var priority = objects["PriorityClass"].Single(c => (string?)c["metadata"]!["name"] == (string?)gateway["priorityClassName"]);
+        Assert.Equal("Never", (string?)priority["preemptionPolicy"]);
+    }
+
+    [Fact]
     public void DNS_runs_on_every_machine_of_the_control_plane_and_other_add_ons_leave_a_dead_one_early()
     {
         var image = new ProgramImage("image", "/dotnet", []);
@@ -98,9 +116,7 @@ public sealed class MachinePlanTests
         var dns = objects["DaemonSet"].Select(ApiJson.FromDocument<DaemonSet>).Single(set => set.Name == "mk-dns");
         Assert.Equal([MachineAddons.ControlPlaneLabel], dns.Spec!.Template!.Spec!.NodeSelector!.Keys);
         var provisioner = objects["DaemonSet"].Select(ApiJson.FromDocument<DaemonSet>).Single(set => set.Name == "mk-local-provisioner");
-        Assert.Equal([$"{MachineAddons.ControlPlaneLabel} DoesNotExist", $"{StorageDemand.Label} Exists"],
-            provisioner.Spec!.Template!.Spec!.Affinity!.NodeAffinity!.RequiredDuringSchedulingIgnoredDuringExecution!.NodeSelectorTerms
-                .Select(term => Assert.Single(term.MatchExpressions!)).Select(test => $"{test.Key} {test.Operator}"));
+        Assert.Null(provisioner.Spec!.Template!.Spec!.Affinity);
         Assert.NotEmpty(objects["Deployment"]);
         Assert.All(objects["Deployment"].Select(ApiJson.FromDocument<Deployment>), deployment =>
             Assert.Contains(deployment.Spec!.Template!.Spec!.Tolerations!, t => t.Key == "node.kubernetes.io/unreachable"));
