@@ -130,8 +130,9 @@ internal sealed class UnitFiles(ClusterPaths paths, SystemdHost host)
             """;
         return
         [
+            // What follows multi-user.target stops before all enabled services, so a VPN or a storage client stays until the pods are gone.
             Unit(Shutdown, "graceful shutdown of the pods",
-                $"After={Machine} containerd.service crio.service {string.Join(' ', processes.Select(p => p.Unit))}",
+                $"After=multi-user.target {Machine} containerd.service crio.service {string.Join(' ', processes.Select(p => p.Unit))}",
                 $"EnvironmentFile=-/etc/default/mk\n{AtStop(graceful, limit)}"),
             Unit(Pods, "end of the pods at shutdown", $"After={Machine}",
                 AtStop(Command("end-pods", $"{lastLimit}", Containerd), lastLimit)),

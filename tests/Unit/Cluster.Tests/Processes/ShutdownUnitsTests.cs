@@ -50,6 +50,7 @@ public sealed class ShutdownUnitsTests : IDisposable
         await InstallAsync("--shutdown-grace-period=30s");
 
         Assert.Matches("(?m)^After=.* mk-store.service mk-kubelet.service$", Unit("mk-shutdown.service"));
+        Assert.Contains("\nAfter=multi-user.target ", Unit("mk-shutdown.service"), StringComparison.Ordinal);
         Assert.Contains("\nDefaultDependencies=no\n", Unit("kubepods-.slice.d/mk.conf"), StringComparison.Ordinal);
         await _systemd.Units.RemoveAsync(default);
         Assert.Empty(Directory.GetFileSystemEntries(_systemd.Host.Units));
