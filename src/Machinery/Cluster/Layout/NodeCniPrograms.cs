@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// would miss its updates, and an installer could not overwrite a link. What an installer has put there stays.</summary>
 internal static class NodeCniPrograms
 {
-    private const string Header = "#!/bin/sh\n# Written by mk.\n";
+    private const string Header = Packages.DebianPackages.WrapperHeader;
     private const UnixFileMode Executable = (UnixFileMode)0b111_101_101;
 
     /// <param name="standard">The folder of the distribution's plugins.</param>

@@ -24,7 +24,7 @@ internal sealed record RuntimeMachine(string CniFolder, bool MayLowerOomScores, 
     /// <summary>A node of <c>docker compose</c>, which may lack CAP_SYS_RESOURCE.</summary>
     public static RuntimeMachine Container { get; } = new("/usr/lib/cni", MayLowerOomScores: false, []) { HasNodeCniPrograms = true };
 
-    public static RuntimeMachine Read() => new(DebianPackages.CniFolder(File.Exists) ?? Container.CniFolder,
+    public static RuntimeMachine Read() => new(DebianPackages.CniFolder(DebianPackages.Exists) ?? Container.CniFolder,
         KernelChecks.OfMachine.MayLowerOomScores, RuntimeShim.Find(Environment.GetEnvironmentVariable("PATH") ?? ""))
     {
         Nvidia = NvidiaRuntimes.Find(Environment.GetEnvironmentVariable("PATH") ?? "", "/etc/containerd"),

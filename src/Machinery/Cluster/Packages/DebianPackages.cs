@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Packages;
 
@@ -11,6 +12,11 @@ internal sealed record NeededProgram(string File, string Package, bool IsRequire
 internal static class DebianPackages
 {
     public const string AppArmor = "apparmor";
+
+    /// <summary>How the scripts begin that run the distribution's CNI plugins from a node's own folder.</summary>
+    public const string WrapperHeader = "#!/bin/sh\n# Written by mk.\n";
+
+    private const int MaxWrapperBytes = 8192;
 
     /// <summary>Debian, Fedora, and the plugins' own release, which Arch follows.</summary>
     private static readonly string[] CniFolders = ["/usr/lib/cni", "/usr/libexec/cni", "/opt/cni/bin"];
@@ -38,8 +44,13 @@ internal static class DebianPackages
         ];
     }
 
-    /// <summary>A link that a removed package has left behind does not count.</summary>
-    internal static bool Exists(string file) => File.Exists(file) && File.ResolveLinkTarget(file, returnFinalTarget: true)?.Exists != false;
+    /// <summary>A link that a removed package has left behind does not count. Nor does our own script that runs a CNI plugin.</summary>
+    internal static bool Exists(string file) =>
+        File.Exists(file) && File.ResolveLinkTarget(file, returnFinalTarget: true)?.Exists != false && !IsWrapper(file);
+
+    private static bool IsWrapper(string file) => CniPlugins.Contains(Path.GetFileName(file))
+        && new FileInfo(file).Length < MaxWrapperBytes
+        && RegularFiles.ReadEnd(file)?.StartsWith(WrapperHeader, StringComparison.Ordinal) == true;
 
     /// <summary>Null if the cluster has no use for the program.</summary>
     private static NeededProgram? Needed(NeededProgram program, string condition, ClusterSpec spec, bool hasAppArmor) => condition switch

@@ -29,6 +29,15 @@ public sealed class PackageChangesTests : IDisposable
         Assert.True(DebianPackages.Exists($"{_folder}/iptables"));
     }
 
+    [Fact]
+    public void Our_script_that_runs_a_CNI_plugin_is_not_the_plugin()
+    {
+        File.WriteAllText($"{_folder}/ptp", DebianPackages.WrapperHeader + "exec /usr/lib/cni/ptp\n");
+        Assert.False(DebianPackages.Exists($"{_folder}/ptp"));
+        File.WriteAllText($"{_folder}/ptp", "\u007fELF");
+        Assert.True(DebianPackages.Exists($"{_folder}/ptp"));
+    }
+
     [Theory]
     [InlineData("Y\n", 1)]
     [InlineData("N\n", 0)]
