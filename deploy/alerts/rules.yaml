@@ -225,6 +225,30 @@ groups:
         expr: mk_doctor_findings{check="MachineLimitTooLow"} > 0
         labels: { severity: warning }
         annotations: { summary: A limit of the machine is too low for a cluster., fix: mk doctor }
+      - alert: MachineDiskSick
+        expr: mk_doctor_findings{check="MachineDiskSick"} > 0
+        labels: { severity: critical }
+        annotations: { summary: A machine cannot write to its disk., fix: mk doctor }
+      - alert: MachineUnitFailed
+        expr: mk_doctor_findings{check="MachineUnitFailed"} > 0
+        labels: { severity: warning }
+        annotations: { summary: A service or a mount of a machine has failed., fix: mk doctor }
+      - alert: NewPodsDoNotStart
+        expr: mk_doctor_findings{check="NewPodsDoNotStart"} > 0
+        labels: { severity: critical }
+        annotations: { summary: A new pod does not start on a node., fix: mk doctor }
+      - alert: ContainerRestarting
+        expr: mk_doctor_findings{check="ContainerRestarting"} > 0
+        labels: { severity: warning }
+        annotations: { summary: A container keeps ending., fix: mk doctor }
+      - alert: WarningRepeats
+        expr: mk_doctor_findings{check="WarningRepeats"} > 0
+        labels: { severity: warning }
+        annotations: { summary: A warning event repeats., fix: mk doctor }
+      - alert: LimitReached
+        expr: mk_doctor_findings{check="LimitReached"} > 0
+        labels: { severity: warning }
+        annotations: { summary: A limit of MiniKube has acted., fix: mk doctor }
       - alert: MachineDown
         expr: mk_doctor_findings{check="MachineDown"} > 0
         labels: { severity: critical }

@@ -10,8 +10,13 @@ public sealed class Limit
     /// <summary>The meter that has a counter for each limit, under the limit's name.</summary>
     public const string MeterName = "MiniKube.Limits";
 
+    /// <summary>The meter that has a gauge for each limit, with the seconds since it was last reached; -1 if it never was.</summary>
+    public const string AgeMeterName = "MiniKube.Limits.Age";
+
     private static readonly Meter Meter = new(MeterName);
+    private static readonly Meter AgeMeter = new(AgeMeterName);
     private long _timesReached;
+    private long _lastReached;
 
     /// <param name="name">Lowercase words with hyphens, unique in the product: <c>requests-per-user</c>.</param>
     /// <param name="max">The number that is enforced, unless a flag or the machine decides it: see <see cref="Amount"/>.</param>
@@ -21,6 +26,7 @@ public sealed class Limit
         (Name, Max) = (name, max);
         Amount = unit == "bytes" ? Size(max) : string.Create(CultureInfo.InvariantCulture, $"{max:N0} {unit}");
         Meter.CreateObservableCounter(name, () => TimesReached);
+        AgeMeter.CreateObservableGauge(name, () => TimesReached == 0 ? -1 : (Environment.TickCount64 - _lastReached) / 1000);
     }
 
     public string Name { get; }
@@ -40,7 +46,11 @@ public sealed class Limit
     public long TimesReached => Interlocked.Read(ref _timesReached);
 
     /// <summary>Records that the limit was reached. The mechanisms of this library do that themselves.</summary>
-    public void Reached() => Interlocked.Increment(ref _timesReached);
+    public void Reached()
+    {
+        Volatile.Write(ref _lastReached, Environment.TickCount64);
+        Interlocked.Increment(ref _timesReached);
+    }
 
     /// <summary>Completes an error message with the name of the limit, and says that it is MiniKube's.</summary>
     public string Explain(string problem) => $"{problem} (MiniKube's limit {Name}: {Amount})";

@@ -11,10 +11,10 @@ public sealed partial class DoctorTests
     [InlineData("Pending", "ImagePullBackOff", 0, "ImagePullBackOff", "kubectl describe pod a -n kube-system")]
     [InlineData("Pending", "ContainerCreating", 3, "Pending for more than 2 minutes", "kubectl describe pod a -n kube-system")]
     [InlineData("Pending", null, 3, "Pending for more than 2 minutes", "kubectl describe pod a -n kube-system")]
-    public void Failing_pods_are_a_warning(string phase, string? waiting, int minutes, string reason, string fix)
+    public void Failing_pods_are_an_error(string phase, string? waiting, int minutes, string reason, string fix)
     {
         var finding = Assert.Single(Find(WithPod(phase, waiting, minutes)));
-        Assert.Equal((Severity.Warning, $"pods are not running ({reason}): kube-system/a", fix),
+        Assert.Equal((Severity.Error, $"pods are not running ({reason}): kube-system/a", fix),
             (finding.Severity, finding.Title, finding.Fix));
     }
 

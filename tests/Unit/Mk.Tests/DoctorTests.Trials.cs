@@ -221,7 +221,7 @@ public sealed partial class DoctorTests
             spec: {replicas: 3}
             status: {replicas: 1}
             """);
-        Says("! workloads lack pods: deployment shop/web has 1 of 3", Healthy with { Api = new ApiFacts { Deployments = [deployment] } });
+        Says("✗ workloads lack pods: deployment shop/web has 1 of 3", Healthy with { Api = new ApiFacts { Deployments = [deployment] } });
     }
 
     private static T Parse<T>(string yaml) => ApiJson.FromDocument<T>(YamlDocuments.Parse(yaml).Single()!);

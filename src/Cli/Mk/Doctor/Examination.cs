@@ -15,7 +15,8 @@ public static class Examination
     [
         "MachineAddressLost", "ClockOutsideCertificates", "MachineRemoved", "JoinUnfinished", "CertificateDamaged", "etcdMemberDamaged",
         "ControlPlaneFrozen", "AddonDown", "ServicesUnreachable", "NamesDoNotResolve", "MachinePackagesChanged", "NodeDeleted",
-        "NodeRefusesPods", "MachineNotReady",
+        "NodeRefusesPods", "MachineNotReady", "MachineDiskSick", "PodNotRunning", "ContainerRestarting", "WarningRepeats",
+        "MachineUnitFailed", "LimitReached",
     ];
 
     /// <summary>Causes come before their symptoms.</summary>
@@ -24,6 +25,7 @@ public static class Examination
         .. OfFoundations,
         .. OfProcesses.Select(c => c with { Layer = Layer.Processes }),
         .. OfTraffic.Concat(OfRisks).Select(c => c with { Layer = Layer.Objects }),
+        .. OfSymptoms.Select(c => c with { Layer = Layer.Objects, IsUnexplained = true }),
     ];
 
     private static Check[] OfFoundations =>
@@ -43,6 +45,8 @@ public static class Examination
 
     private static Check[] OfProcesses =>
     [
+        new("the machines' disks take writes", "MachineDiskSick", DiskChecks.TakeWrites)
+        { Applies = HasMachines, FindGap = DiskChecks.Untried },
         MachineIsFit,
         new("the programs that pods need are installed and current", "MachinePackagesChanged", MachineChecks.PackagesAreInPlace),
         new("the kernel has the features that pods need", "KernelFeatureMissing", MachineChecks.KernelIsComplete),
@@ -91,10 +95,22 @@ public static class Examination
         { Applies = f => AddressChecks.PortTrials(f).Any(), FindGap = f => ServiceChecks.Untried(AddressChecks.PortTrials(f)) },
         new("the volumes match the folders on the nodes", "VolumeFolderMismatch", VolumeChecks.MatchFolders, HasApi)
         { Applies = f => f.Folders is not null, FindGap = VolumeChecks.UnreadNodes },
-        new("every pod that should run does", "PodNotRunning", PodChecks.PodsRun, HasApi)
-        { FindGap = f => SilentMachines(f) ?? StaleObjects(f) ?? PodChecks.UnreadyPods(f) },
         new("no pod is stuck in deletion", "PodStuckTerminating", DeletionChecks.PodsAreDeleted, HasApi),
         new("no namespace is stuck in deletion", "NamespaceStuckTerminating", DeletionChecks.NamespacesAreDeleted, HasApi),
+    ];
+
+    private static Check[] OfSymptoms =>
+    [
+        new("a new pod starts on each node", "NewPodsDoNotStart", NodeChecks.StartPods, f => f.PodStarts is not null)
+        { FindGap = NodeChecks.UntriedNodes },
+        new("every pod that should run does", "PodNotRunning", PodChecks.PodsRun, HasApi)
+        { FindGap = f => SilentMachines(f) ?? StaleObjects(f) ?? PodChecks.UnreadyPods(f) },
+        new("no container keeps restarting", "ContainerRestarting", SymptomChecks.NoContainerRestarts, HasApi) { FindGap = StaleObjects },
+        new("no warning repeats", "WarningRepeats", SymptomChecks.NoWarningRepeats, HasApi) { FindGap = StaleObjects },
+        new("no unit or mount has failed", "MachineUnitFailed", SymptomChecks.NoUnitHasFailed)
+        { Applies = HasMachines, FindGap = SymptomChecks.UnexaminedMachines },
+        new("none of MiniKube's limits has acted", "LimitReached", SymptomChecks.NoLimitActs, f => HasApi(f) && f.Kind.CanTry(f))
+        { FindGap = SymptomChecks.UnexaminedMachines },
     ];
 
     private static Check[] OfRisks =>

@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Observation.Checkups;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -80,6 +81,15 @@ public sealed record Facts
 
     /// <summary>Null if this kind of cluster has no folders of volumes that the doctor can see.</summary>
     internal FolderFacts? Folders { get; init; }
+
+    /// <summary>By the name of each machine of <c>mk init</c> or <c>mk join</c>; null for one that has not reported.</summary>
+    internal IReadOnlyDictionary<string, Checkup?> Checkups { get; init; } = new Dictionary<string, Checkup?>();
+
+    /// <summary>The limits that were reached, besides those in <see cref="Checkups"/>.</summary>
+    internal IReadOnlyList<ReachedLimit> Limits { get; init; } = [];
+
+    /// <summary>Null if no pod was started.</summary>
+    internal IReadOnlyList<PodStart>? PodStarts { get; init; }
 
     internal bool HasUnhealthyKubelet(string node) => Processes.Any(p => p.Process.Name == $"kubelet-{node}" && !p.IsHealthy);
 }

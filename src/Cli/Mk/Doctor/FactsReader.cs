@@ -6,6 +6,7 @@ using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Observation.Checkups;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -27,11 +28,13 @@ internal static class FactsReader
         var podNetwork = TestPodNetworkAsync(cluster, facts.Machines, time, cancellationToken);
         var canTry = facts.Kind.CanTry(facts);
         var metrics = canTry && !facts.IsWorker ? ObjectReader.ReadMetricsAsync(cluster, cancellationToken) : null;
+        var starts = canTry && facts.Api is not null ? PodTrial.RunAsync(cluster, facts, time, cancellationToken) : null;
         var seesBackups = Environment.IsPrivilegedProcess && facts.Kind.HasNewestBackups(facts);
         return facts with
         {
             Trials = canTry ? await new TrialReader(cluster, facts, isBrief: false, time).ReadAsync(cancellationToken) : null,
             Metrics = metrics is null ? null : await metrics,
+            PodStarts = starts is null ? null : await starts,
             PodNetwork = await podNetwork,
             CpuLimits = MachineReader.CpuLimits(facts.Processes),
             ProvenBackup = seesBackups ? ReadProvenBackup(cluster.Paths.Backups) : null,
@@ -65,9 +68,10 @@ internal static class FactsReader
         var processes = survey?.Processes ?? await cluster.ReadStatusAsync(sample, cancellationToken);
         var isHurried = Problems.OfApi(processes).Any(p => p.IsOutage) || (isBrief && processes.Any(p => !p.IsHealthy));
         if (isHurried) deadline.CancelAfter(LimitIfFrozen);
+        var checkups = ReadCheckupsAsync(cluster, survey?.Machines ?? [], time, cancellationToken);
         var (objects, failure) = await reading;
         var certificates = CertificateFiles.Read(cluster.Paths);
-        return new Facts
+        var facts = new Facts
         {
             Now = time.GetUtcNow(),
             Spec = cluster.Spec,
@@ -87,6 +91,31 @@ internal static class FactsReader
             ControlPlane = Advice.List(ControlPlaneList.Load(cluster.Paths).Machines.Select(m => $"{m.Name} ({m.Address})")),
             Unfinished = MachineFolder.IsJoining(cluster.Paths) ? null : UnfinishedChange.Describe(cluster.Paths),
         };
+        return facts with { Limits = await ReadLimitsAsync(cluster, facts, time, cancellationToken), Checkups = await checkups };
+    }
+
+    private static async Task<Dictionary<string, Checkup?>> ReadCheckupsAsync(LocalCluster cluster, IReadOnlyList<MachineStatus> machines,
+        TimeProvider time, CancellationToken cancellationToken)
+    {
+        var reader = new CheckupReader(cluster, time);
+        var checkups = await Task.WhenAll(machines.Select(async machine => (machine.Name, Checkup: await ReadAsync(machine))));
+        return checkups.DistinctBy(each => each.Name).ToDictionary();
+
+        async Task<Checkup?> ReadAsync(MachineStatus machine)
+        {
+            if (machine.IsLocal) return await reader.ReadAsync(cancellationToken);
+            return machine.Failure.Length == 0 ? await reader.AskAsync(machine.Machine, cancellationToken) : null;
+        }
+    }
+
+    /// <summary>A machine's checkup has the limits of its own processes.</summary>
+    private static async Task<IReadOnlyList<ReachedLimit>> ReadLimitsAsync(LocalCluster cluster, Facts facts, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        if (facts.Api is null || !facts.Kind.CanTry(facts)) return [];
+
+        var own = facts.Machines.Count == 0 ? new CheckupReader(cluster, time).ReadLimitsAsync(cancellationToken) : null;
+        return [.. await LimitReader.ReadAsync(cluster, facts, cancellationToken), .. own is null ? [] : await own];
     }
 
     /// <summary>Leaves out what has a finding of its own: machines that are down, joining or removed, and kubelets that do not run.

@@ -49,6 +49,9 @@ public sealed record Check(string Name, string Alert, Func<Facts, IEnumerable<Fi
 
     internal Layer Layer { get; init; }
 
+    /// <summary>Whether it looks at effects, whatever their cause. Its findings end the report.</summary>
+    internal bool IsUnexplained { get; init; }
+
     /// <summary>Which part could not be checked; null if all was. Asked if there are no findings, and then the check has not passed.
     /// </summary>
     internal Func<Facts, string?>? FindGap { get; init; }

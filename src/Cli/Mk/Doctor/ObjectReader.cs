@@ -21,13 +21,12 @@ using MiniKube.Machinery.Cluster.Observation;
 namespace MiniKube.Cli.Mk.Doctor;
 
 /// <summary>Reads the objects that the checks need.</summary>
-/// <param name="scope">A namespace; null for all.</param>
-internal sealed class ObjectReader(KubeClient client, string? scope, CancellationToken deadline)
+internal sealed class ObjectReader(KubeClient client, CancellationToken deadline)
 {
     private static readonly TimeSpan MetricsLimit = TimeSpan.FromSeconds(15);
 
     /// <summary>A worker reads what its proxy and its kubelet may.</summary>
-    /// <param name="isBrief">Whether only the add-ons are of interest.</param>
+    /// <param name="isBrief">Whether only the workloads and their symptoms are of interest.</param>
     /// <returns>Neither facts nor a failure if the deadline has passed.</returns>
     public static async Task<(ApiFacts? Facts, string? Failure)> ReadAsync(LocalCluster cluster, bool isBrief,
         CancellationToken cancellationToken)
@@ -37,13 +36,12 @@ internal sealed class ObjectReader(KubeClient client, string? scope, Cancellatio
             var worker = cluster.Spec.IsWorker ? cluster.Spec.NodeName(1) : null;
             await using var client =
                 worker is null ? cluster.Connect() : KubeClient.FromKubeConfig(cluster.Paths.Kubeconfig($"proxy-{worker}"));
-            var scope = isBrief ? AddonPods.Namespace : null;
-            var reader = new ObjectReader(client, scope, cancellationToken);
+            var reader = new ObjectReader(client, cancellationToken);
             var facts = await reader.ReadNetworkAsync();
             if (worker is not null)
             {
                 await using var node = cluster.ConnectAsNode();
-                var pods = await new ObjectReader(node, scope, cancellationToken).ListAsync<Pod>($"spec.nodeName={worker}");
+                var pods = await new ObjectReader(node, cancellationToken).ListAsync<Pod>($"spec.nodeName={worker}");
                 return (facts with { Pods = pods }, "");
             }
 
@@ -63,7 +61,7 @@ internal sealed class ObjectReader(KubeClient client, string? scope, Cancellatio
         try
         {
             await using var client = cluster.Connect();
-            var body = await new ObjectReader(client, null, limit.Token).GetAsync($"/apis/{NodeMetrics.ApiVersion}/nodes");
+            var body = await new ObjectReader(client, limit.Token).GetAsync($"/apis/{NodeMetrics.ApiVersion}/nodes");
             return new MetricsAnswer([.. ApiJson.Deserialize<MetricsList<NodeMetrics>>(body).Items.Select(m => m.Metadata?.Name ?? "")]);
         }
         catch (Exception e) when (e is JsonException || IsFailure(e))
@@ -79,7 +77,7 @@ internal sealed class ObjectReader(KubeClient client, string? scope, Cancellatio
 
     private async Task<ApiFacts> ReadNetworkAsync() => new()
     {
-        Nodes = await new ObjectReader(client, null, deadline).ListAsync<Node>(),
+        Nodes = await ListAsync<Node>(),
         Services = await ListAsync<Service>(),
         EndpointSlices = await ListAsync<EndpointSlice>(),
         NetworkPolicies = await ListAsync<NetworkPolicy>(),
@@ -90,26 +88,25 @@ internal sealed class ObjectReader(KubeClient client, string? scope, Cancellatio
         Pods = await ListAsync<Pod>(),
         Deployments = await ListAsync<Deployment>(),
         DaemonSets = await ListAsync<DaemonSet>(),
+        StatefulSets = await ListAsync<StatefulSet>(),
+        ReplicaSets = await ListAsync<ReplicaSet>(),
+        Jobs = await ListAsync<Job>(),
+        Volumes = await ListAsync<PersistentVolume>(),
+        Warnings = await ListAsync<Event>("type=Warning"),
     };
 
     private async Task<ApiFacts> AddRestAsync(ApiFacts facts)
     {
         var metrics = new MetricsText(Encoding.UTF8.GetString(await GetAsync("/metrics", "text/plain")));
         var definitions = await ListAsync<CustomResourceDefinition>();
-        var warnings = await ListAsync<Event>("type=Warning");
         return facts with
         {
             UnencryptedSecrets = (int)(metrics.Sum("mk_apiserver_unencrypted_secrets") ?? 0),
             UndecryptableObjects = (int)(metrics.Sum("mk_apiserver_undecryptable_objects") ?? 0),
             Namespaces = await ListAsync<Namespace>(),
-            Warnings = warnings,
-            FailedKills = [.. warnings.Where(e => e.Reason == "FailedKillPod")],
+            FailedKills = [.. facts.Warnings.Where(e => e.Reason == "FailedKillPod")],
             ConfigMaps = await ListAsync<ConfigMap>(),
             ClusterRoleBindings = await ListAsync<ClusterRoleBinding>(),
-            StatefulSets = await ListAsync<StatefulSet>(),
-            ReplicaSets = await ListAsync<ReplicaSet>(),
-            Volumes = await ListAsync<PersistentVolume>(),
-            Jobs = await ListAsync<Job>(),
             Autoscalers = await ListAsync<HorizontalPodAutoscaler>(),
             Ingresses = await ListAsync<Ingress>(),
             IngressClasses = await ListAsync<IngressClass>(),
@@ -139,5 +136,5 @@ internal sealed class ObjectReader(KubeClient client, string? scope, Cancellatio
     /// <summary>The caches are recent enough, and they respond at once when the store does not.</summary>
     private async Task<IReadOnlyList<T>> ListAsync<T>(string? fields = null)
         where T : class, IKubeObject =>
-        (await client.Resource<T>().ListAsync(scope, new ListOptions { ResourceVersion = "0", FieldSelector = fields }, deadline)).Items;
+        (await client.Resource<T>().ListAsync(null, new ListOptions { ResourceVersion = "0", FieldSelector = fields }, deadline)).Items;
 }

@@ -12,7 +12,7 @@ internal sealed class SimulatedDoctor : LocalDoctor
     [
         "ControlPlaneFrozen", "TargetDown", "WebhookUnreachable", "PodNotRunning", "PodStuckTerminating", "NamespaceStuckTerminating",
         "KubeClientCertificateExpiration", "DefaultAccountIsAdmin", "PasswordInConfigMap", "ClockOutsideCertificates",
-        "CertificateDamaged",
+        "CertificateDamaged", "ContainerRestarting", "WarningRepeats",
     ];
 
     public override string KubeletLog(string node) => SimulatedLayout.Host;

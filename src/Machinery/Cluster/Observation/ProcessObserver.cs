@@ -30,13 +30,7 @@ internal sealed class ProcessObserver(ClusterProcess process, HttpClient http, K
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await using var own = process.Spec.Kind is ProcessKind.ApiServer or ProcessKind.Host
-            ? KubeClient.FromConfig(client!.Config with { Server = new Uri(process.Spec.Address) }, new KubeClientOptions
-            {
-                UserAgent = "mk-watch",
-                Timeout = http.Timeout,
-            })
-            : null;
+        await using var own = Connect();
         var isLate = false;
         while (true)
         {
@@ -52,6 +46,15 @@ internal sealed class ProcessObserver(ClusterProcess process, HttpClient http, K
             await Task.Delay(Interval, time, cancellationToken);
         }
     }
+
+    /// <summary>A client for this very API server; null for other processes.</summary>
+    public KubeClient? Connect() => process.Spec.Kind is ProcessKind.ApiServer or ProcessKind.Host
+        ? KubeClient.FromConfig(client!.Config with { Server = new Uri(process.Spec.Address) }, new KubeClientOptions
+        {
+            UserAgent = "mk-watch",
+            Timeout = http.Timeout,
+        })
+        : null;
 
     /// <summary>The state of the process now, with what it last reported.</summary>
     /// <param name="faults">Those that `mk` has caused.</param>
@@ -77,7 +80,8 @@ internal sealed class ProcessObserver(ClusterProcess process, HttpClient http, K
         return ProcessReading.Of(process.Spec.Kind, problem, await metrics);
     }
 
-    private async Task<string?> MetricsAsync(KubeClient? own, CancellationToken cancellationToken)
+    /// <param name="own">The result of <see cref="Connect"/>.</param>
+    public async Task<string?> MetricsAsync(KubeClient? own, CancellationToken cancellationToken)
     {
         try
         {

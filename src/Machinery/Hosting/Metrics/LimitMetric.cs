@@ -9,17 +9,27 @@ internal sealed class LimitMetric() : Metric(MetricName, "Times that a limit of 
 {
     public const string MetricName = "minikube_limit_reached_total";
 
+    /// <summary>The seconds since each limit that was ever reached was last reached.</summary>
+    public static IEnumerable<(string[] Labels, double Value)> Ages() => Read(Limit.AgeMeterName).Where(limit => limit.Value >= 0)
+        .GroupBy(limit => limit.Name, limit => limit.Value).Select(same => (new[] { same.Key }, (double)same.Min()));
+
     protected override void WriteSeries(StringBuilder text)
     {
-        var counts = new SortedDictionary<string, long>(StringComparer.Ordinal);
+        foreach (var same in Read(Limit.MeterName).GroupBy(limit => limit.Name, limit => limit.Value))
+            WriteSample(text, Name, $"limit=\"{same.Key}\"", same.Sum());
+    }
+
+    private static IEnumerable<(string Name, long Value)> Read(string meter)
+    {
+        List<(string Name, long Value)> values = [];
         using var listener = new MeterListener();
         listener.InstrumentPublished = (counter, l) =>
         {
-            if (counter.Meter.Name == Limit.MeterName) l.EnableMeasurementEvents(counter);
+            if (counter.Meter.Name == meter) l.EnableMeasurementEvents(counter);
         };
-        listener.SetMeasurementEventCallback<long>((counter, n, _, _) => counts[counter.Name] = counts.GetValueOrDefault(counter.Name) + n);
+        listener.SetMeasurementEventCallback<long>((counter, n, _, _) => values.Add((counter.Name, n)));
         listener.Start();
         listener.RecordObservableInstruments();
-        foreach (var (limit, count) in counts) WriteSample(text, Name, $"limit=\"{limit}\"", count);
+        return values.OrderBy(limit => limit.Name, StringComparer.Ordinal);
     }
 }

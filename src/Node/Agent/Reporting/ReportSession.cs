@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Observation.Checkups;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Observation.Trials;
 
@@ -68,6 +69,8 @@ internal sealed class ReportSession(AgentChannel channel, LocalCluster cluster, 
             case AgentRequest.Try:
                 var outcomes = await new TrialRunner(cluster, time).AnswerAsync(request.Trials ?? [], cancellationToken);
                 return new AgentReply { Outcomes = outcomes };
+            case AgentRequest.Examine:
+                return new AgentReply { Checkup = await new CheckupReader(cluster, time).ReadAsync(cancellationToken) };
             case AgentRequest.Probe:
                 return await ProbeAsync(request.Targets ?? [], cancellationToken);
             default:

@@ -74,13 +74,16 @@ internal static partial class ControlPlaneChecks
         if (facts.Processes.FirstOrDefault(p => !p.IsRemote && p.Faults.Any(f => f.IsMachine)) is { } cut) return $"mk heal {cut.Machine}";
         var first = facts.Kind.Prerequisites(facts.Processes.Select(p => CommandIn(p.Reason)).OfType<string>());
         var repair = string.Join("; ", first.Append(problem.Repair).Append(problem.RepairElsewhere).Where(step => step.Length > 0));
-        return repair.Length > 0 ? repair
-            : problem.Id == "space" ? $"{facts.OnControlPlane()}{DataChecks.FreeSpace} && mk store alarms disarm" : "mk status";
+        if (repair.Length > 0) return repair;
+        if (facts.Machines.Where(m => m.Machine.IsControlPlane && DiskChecks.IsSick(facts, m.Name)).ToList() is [_, ..] sick)
+            return $"fix the disk of {Advice.List(sick.Select(m => m.Name))}; writes then go on by themselves";
+        return problem.Id == "space" ? $"{facts.OnControlPlane()}{DataChecks.FreeSpace} && mk store alarms disarm" : "mk status";
     }
 
     /// <summary>Whether a process only waits for the store or the API, or belongs to a machine that has a finding of its own.</summary>
     private static bool IsWaiting(ProcessStatus process, Facts facts) =>
         facts.Machines.Any(m => m.Name == process.Machine && (m.IsRemoved || m.IsJoining))
+        || DiskChecks.IsSick(facts, process.Machine)
         || (process.State == "running" && facts.NodesWithoutObject.Any(node => process.Process.Name == $"proxy-{node}"))
         || (!process.IsRemote && IsStopped(facts))
         || (facts.IsFrozen && process is { State: "running", Faults: [] } && Problems.Responds(process));

@@ -17,6 +17,7 @@ internal static class DataChecks
     private static readonly TimeSpan OldBackup = TimeSpan.FromHours(6);
     private static readonly TimeSpan ExpiresSoon = TimeSpan.FromDays(30);
     private const double NearlyFull = 0.7;
+    private const double NoticeablePart = 0.1;
 
     public static IEnumerable<Finding> HasProvenBackup(Facts facts)
     {
@@ -42,11 +43,13 @@ internal static class DataChecks
         from member in facts.Processes
         where 1 - Share(member, "diskFree", "diskSize") >= NearlyFull
         group member by (member.Machine, member.Numbers["diskSize"]) into disk
+        where !DiskChecks.IsSick(facts, disk.Key.Machine)
         let used = 1 - Share(disk.First(), "diskFree", "diskSize")
         select new Finding(Severity.Warning,
             Text($"the disk of {string.Join(", ", disk.Select(m => m.Process.Name))} is {used * 100:0}% full"),
-            "When it is full, the store refuses writes, while reads still work: the failure looks like one of the applications.",
-            $"{ControlPlaneChecks.Where(disk.First())}{FreeSpace}, and free space outside the state folder");
+            "When the disks of a majority are full, the store refuses writes, while reads still work: the failure looks like one of the "
+                + "applications.",
+            ControlPlaneChecks.Where(disk.First()) + MakeRoom(disk.First(), facts));
 
     public static IEnumerable<Finding> QuotaHasSpace(Facts facts)
     {
@@ -82,6 +85,14 @@ internal static class DataChecks
     public static string? SilentMembers(Facts facts) => Advice.List(facts.Processes
         .Where(p => p.Process.Kind == ProcessKind.Store && (p.State != "running" || !Problems.Responds(p))).Select(p => p.Process.Name))
         is [_, ..] names ? $"unknown for {names}" : null;
+
+    /// <summary>Compacting helps only if the store's own data takes a noticeable part of the disk.</summary>
+    private static string MakeRoom(ProcessStatus member, Facts facts)
+    {
+        if (member.Faults.Count > 0) return $"mk heal {member.Process.Name}";
+        if (DiskChecks.MakeRoom(facts, member.Machine) is { } known) return known;
+        return Share(member, "size", "diskSize") >= NoticeablePart ? FreeSpace : "free space, or enlarge the disk; `df -h` shows what is left";
+    }
 
     /// <summary>Null if the process does not report both numbers.</summary>
     private static double? Share(ProcessStatus process, string part, string whole) =>

@@ -17,7 +17,16 @@ internal static class MachineChecks
     public static IEnumerable<Finding> IsFit(Facts facts) =>
         facts.Machine.Problems.Where(p => !facts.Machine.PackageChanges.Any(change => change.Title == p.Title)).Select(Of);
 
-    public static IEnumerable<Finding> PackagesAreInPlace(Facts facts) => facts.Machine.PackageChanges.Select(Of);
+    public static IEnumerable<Finding> PackagesAreInPlace(Facts facts) =>
+    [
+        .. facts.Machine.PackageChanges.Select(Of),
+        .. from machine in facts.Machines
+           where !machine.IsLocal
+           let packages = facts.Checkups.GetValueOrDefault(machine.Name)?.MissingPackages ?? []
+           where packages.Count > 0
+           select new Finding(Severity.Error, $"packages are missing on {machine.Name}: {Advice.List(packages)}",
+               "Pods or processes cannot start without them.", $"{facts.On(machine.Name)}sudo mk up"),
+    ];
 
     public static IEnumerable<Finding> KernelIsComplete(Facts facts) => facts.Machine.MissingKernelFeatures.Select(f =>
         new Finding(Severity.Error, $"the kernel has no {f}", "Pods cannot start, or cannot reach Services.", $"sudo modprobe {f}"));

@@ -21,10 +21,11 @@ internal static class PodChecks
         var down = api.Nodes.Where(n => n.Status is not null && !n.IsReady).Select(n => n.Name).ToHashSet();
         var failing =
             from pod in api.Pods
+            where !PodTrial.IsTrial(pod)
             let isStranded = pod.IsActive && down.Contains(pod.Spec?.NodeName ?? "")
             group pod by (IsStranded: isStranded, Failure: isStranded ? "their node is not Ready" : FailureOf(pod, facts.Now)) into pods
             where pods.Key.Failure is not null
-            select new Finding(Severity.Warning, $"pods are not running ({pods.Key.Failure}): {WorkloadChecks.Names([.. pods])}",
+            select new Finding(Severity.Error, $"pods are not running ({pods.Key.Failure}): {WorkloadChecks.Names([.. pods])}",
                 "They cannot serve requests or do any work." + api.LastWarning(pods.First()),
                 pods.Key.IsStranded ? "bring the node back; see `mk status`" : Inspection(pods.First(), pods.Key.Failure));
         return failing.Concat(MissingPods(facts));
@@ -79,7 +80,7 @@ internal static class PodChecks
                group (workload, warning) by workload.Kind into same
                let first = same.First()
                let names = Advice.List(same.Select(w => $"{same.Key} {w.workload.Item.Key} has {w.workload.Has} of {w.workload.Wants}"))
-               select new Finding(Severity.Warning, $"workloads lack pods: {names}", "The pods have not been created." + first.warning,
+               select new Finding(Severity.Error, $"workloads lack pods: {names}", "The pods have not been created." + first.warning,
                    $"kubectl describe {same.Key} {first.workload.Item.Name} -n {first.workload.Item.Namespace}");
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Observation.Checkups;
 using MiniKube.Machinery.Cluster.Observation.Trials;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
@@ -28,6 +29,9 @@ public sealed record AgentRequest(string Verb, double SampleSeconds = 0, IReadOn
     /// <summary>Has the machine run <see cref="Trials"/>.</summary>
     public const string Try = "try";
 
+    /// <summary>Asks for a <see cref="Checkup"/>.</summary>
+    public const string Examine = "examine";
+
     public IReadOnlyList<Trial>? Trials { get; init; }
 }
 
@@ -38,6 +42,8 @@ public sealed record AgentReply(string? Error = null, AgentGreeting? Greeting = 
 {
     /// <summary>One for each trial; see <see cref="TrialRunner"/>.</summary>
     public IReadOnlyList<string?>? Outcomes { get; init; }
+
+    public Checkup? Checkup { get; init; }
 
     /// <summary>With the status: whether the machine has begun to join, and not finished.</summary>
     public bool IsJoining { get; init; }

@@ -1,0 +1,94 @@
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Packages;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Machinery.Cluster.Observation.Checkups;
+
+/// <summary>Examines this machine, or has the agent of another machine examine that.</summary>
+public sealed class CheckupReader(LocalCluster cluster, TimeProvider time)
+{
+    private static readonly TimeSpan MetricsLimit = TimeSpan.FromSeconds(5);
+
+    /// <summary>For a machine of <c>mk init</c> or <c>mk join</c>.</summary>
+    public async Task<Checkup> ReadAsync(CancellationToken cancellationToken)
+    {
+        var disks = DiskProbe.ReadAsync(cluster.Paths, cancellationToken);
+        var units = ReadFailedUnitsAsync(cancellationToken);
+        return new Checkup
+        {
+            Limits = await ReadLimitsAsync(cancellationToken).ConfigureAwait(false),
+            Disks = await disks.ConfigureAwait(false),
+            FailedUnits = await units.ConfigureAwait(false),
+            MissingPackages = [.. DebianPackages.Missing(cluster.Spec).Where(p => p.IsRequired).Select(p => p.Package).Distinct()],
+        };
+    }
+
+    /// <returns>Null if the agent does not respond, or is of a version without checkups.</returns>
+    public async Task<Checkup?> AskAsync(KnownMachine machine, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var agent = await new SurveyReader(cluster, time).ConnectAsync(machine, cancellationToken).ConfigureAwait(false);
+            var request = new AgentRequest(AgentRequest.Examine);
+            return (await agent.AskAsync(request, SurveyReader.ReportLimit, cancellationToken).ConfigureAwait(false)).Checkup;
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The limits that the control plane's processes and the proxy on this machine have reached. Kubelets and add-ons are asked
+    /// through the API.</summary>
+    public async Task<IReadOnlyList<ReachedLimit>> ReadLimitsAsync(CancellationToken cancellationToken)
+    {
+        using var http = HealthProbe.CreateClient(MetricsLimit);
+        var running = cluster.Processes.Where(process => process.Find() is { IsPaused: false });
+        var limits = await Task.WhenAll(running.Select(async process =>
+            ReachedLimit.In(process.Name, await ReadMetricsAsync(process, http, cancellationToken).ConfigureAwait(false))))
+            .ConfigureAwait(false);
+        return [.. limits.SelectMany(ofProcess => ofProcess)];
+    }
+
+    /// <summary>Leaves out the scopes of containers, whose pods say how they have ended, and the units of the cluster's processes.
+    /// </summary>
+    internal static List<string> FailedUnitsIn(string list, IEnumerable<string?> ownUnits) =>
+    [
+        .. from line in list.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+           let unit = line.Split(' ')[0]
+           where !unit.EndsWith(".scope", StringComparison.Ordinal) && !ownUnits.Contains(unit)
+           select unit,
+    ];
+
+    private async Task<string?> ReadMetricsAsync(ClusterProcess process, HttpClient http, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var admin = process.Spec.Kind == ProcessKind.ApiServer ? cluster.Connect() : null;
+            var observer = new ProcessObserver(process, http, admin, time) { ProxyMetrics = cluster.Monitor.ProxyMetrics };
+            await using var own = observer.Connect();
+            return await observer.MetricsAsync(own, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is KubeConfigException or IOException or UnauthorizedAccessException
+            or System.Security.Cryptography.CryptographicException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<IReadOnlyList<string>> ReadFailedUnitsAsync(CancellationToken cancellationToken)
+    {
+        if (!cluster.Spec.RequireMachine().HasSystemd) return [];
+        try
+        {
+            string[] arguments = ["list-units", "--state=failed", "--plain", "--no-legend"];
+            var list = await new SystemdHost().TryAsync(arguments, cancellationToken).ConfigureAwait(false);
+            return FailedUnitsIn(list.Output, cluster.Processes.Select(process => process.Spec.Unit));
+        }
+        catch (ClusterException)
+        {
+            return []; // The disk with systemctl cannot be read, which has a report of its own.
+        }
+    }
+}

@@ -1,0 +1,25 @@
+using MiniKube.Machinery.Cluster.Observation.Checkups;
+
+namespace MiniKube.Cluster.Tests.Observation;
+
+public sealed class CheckupTests
+{
+    [Theory]
+    [InlineData("900\t/var/big\0" + "1000\t/var\0" + "1300\t/\0", "/var/big", 900)]
+    [InlineData("300\t/a/file\0" + "800\t/b\0" + "310\t/a\0" + "1200\t/\0", "/b", 800)]
+    [InlineData("500\t/a\tb\0" + "90", "/a\tb", 500)]
+    public void What_fills_a_disk_is_the_file_or_the_folder_of_small_files(string usage, string path, long bytes) =>
+        Assert.Equal((path, bytes), DiskProbe.Largest(usage));
+
+    [Fact]
+    public void Failed_units_are_those_of_others()
+    {
+        const string List = """
+            mk-store.service loaded failed failed MiniKube
+            cri-containerd-1f.scope loaded failed failed libcontainer
+            srv-data.mount loaded failed failed /srv/data
+
+            """;
+        Assert.Equal(["srv-data.mount"], CheckupReader.FailedUnitsIn(List, ["mk-store.service"]));
+    }
+}
