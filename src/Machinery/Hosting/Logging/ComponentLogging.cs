@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Serilog;
+using Serilog.Configuration;
 using Serilog.Events;
 using Serilog.Extensions.Logging;
 using Serilog.Formatting;
@@ -25,7 +26,8 @@ public static class ComponentLogging
             .MinimumLevel.Override("System", LogEventLevel.Warning)
             .MinimumLevel.Override("Grpc", all ? LogEventLevel.Debug : LogEventLevel.Warning)
             .Filter.ByExcluding(IsWrongAboutHttp2)
-            .WriteTo.Console(formatter, standardErrorFromLevel: LogEventLevel.Verbose)
+            .WriteTo.Sink(LoggerSinkConfiguration.Wrap(output => new PatientSink(output),
+                to => to.Console(formatter, standardErrorFromLevel: LogEventLevel.Verbose)))
             .CreateLogger();
         return new SerilogLoggerFactory(logger, dispose: true);
     }

@@ -34,7 +34,7 @@ internal static class PlainMessage
     public static string Shorten(string text)
     {
         if (text.Length <= 2 * KeptAtEachEnd) return text;
-        Length.Reached();
+        Length.Touched();
         return string.Concat(text.AsSpan(0, CutAt(KeptAtEachEnd)), "...", text.AsSpan(CutAt(text.Length - KeptAtEachEnd)));
 
         int CutAt(int index) => char.IsLowSurrogate(text[index]) ? index - 1 : index;
