@@ -10,11 +10,12 @@ internal static class UnconfirmedReads
 {
     /// <summary>Adds the warning to the response, or refuses the request.</summary>
     /// <param name="reason">Why the cache could not be confirmed.</param>
-    /// <exception cref="StatusException">503: the user is not a person, or the read selects objects to delete.</exception>
+    /// <exception cref="StatusException">503: the user is not a person, the read selects objects to delete, or the store is known to have
+    /// newer data.</exception>
     public static void WarnOrRefuse(RequestContext context, CacheSet caches, string reason)
     {
         // The names of nodes, service accounts and components all have this prefix.
-        if (context.User.Name.StartsWith("system:", StringComparison.Ordinal) || context.Verb == "deletecollection")
+        if (context.User.Name.StartsWith("system:", StringComparison.Ordinal) || context.Verb == "deletecollection" || caches.Feed.IsBehind)
         {
             // The cause is often a short election, so clients should try again.
             throw new StatusException(CacheSet.Unconfirmed(reason).Status with { Details = new() { RetryAfterSeconds = 1 } });
