@@ -25,8 +25,7 @@ public sealed class KeyedConcurrency(Limit? limit, int? perKey = null, int? inTo
         try
         {
             var turn = entry.Turns.WaitAsync(cancellationToken);
-            if (!turn.IsCompleted) limit?.Reached();
-            await turn.ConfigureAwait(false);
+            await (turn.IsCompleted ? turn : RecordWaitAsync(turn)).ConfigureAwait(false);
             hasTurn = true;
             if (_all is not null) all = await _all.EnterAsync("", cancellationToken).ConfigureAwait(false);
         }
@@ -56,6 +55,20 @@ public sealed class KeyedConcurrency(Limit? limit, int? perKey = null, int? inTo
         }
 
         await running.ConfigureAwait(false);
+    }
+
+    private async Task RecordWaitAsync(Task turn)
+    {
+        var start = Environment.TickCount64;
+        limit?.Touched();
+        try
+        {
+            await turn.ConfigureAwait(false);
+        }
+        finally
+        {
+            limit?.Waited(TimeSpan.FromMilliseconds(Environment.TickCount64 - start));
+        }
     }
 
     private Entry Join(string key)

@@ -49,10 +49,22 @@ public sealed class KeyedRate<TKey>(Limit? limit, int burst, TimeSpan interval, 
             var before = _fullAt.GetValueOrDefault(key);
             var fullAt = (before > now ? before : now) + interval;
             var delay = fullAt - now - _refill;
-            if (delay > TimeSpan.Zero) limit?.Reached();
+            if (delay > TimeSpan.Zero) Record(delay, canWait);
             if (canWait || delay <= TimeSpan.Zero) _fullAt[key] = fullAt;
             return delay;
         }
+    }
+
+    private void Record(TimeSpan delay, bool canWait)
+    {
+        if (!canWait)
+        {
+            limit?.Reached();
+            return;
+        }
+
+        limit?.Touched();
+        limit?.Waited(delay);
     }
 
     private void RemoveFullBuckets(TimeSpan now)

@@ -10,13 +10,15 @@ public sealed class Limit
     /// <summary>The meter that has a counter for each limit, under the limit's name.</summary>
     public const string MeterName = "MiniKube.Limits";
 
-    /// <summary>The meter that has a gauge for each limit, with the seconds since it was last reached; -1 if it never was.</summary>
+    /// <summary>The meter that has a gauge for each limit, with the seconds since it last refused or dropped something, or made it wait
+    /// for long; -1 if it never has.</summary>
     public const string AgeMeterName = "MiniKube.Limits.Age";
 
     private static readonly Meter Meter = new(MeterName);
     private static readonly Meter AgeMeter = new(AgeMeterName);
+    private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(10);
     private long _timesReached;
-    private long _lastReached;
+    private long _lastHarm = -1;
 
     /// <param name="name">Lowercase words with hyphens, unique in the product: <c>requests-per-user</c>.</param>
     /// <param name="max">The number that is enforced, unless a flag or the machine decides it: see <see cref="Amount"/>.</param>
@@ -26,7 +28,7 @@ public sealed class Limit
         (Name, Max) = (name, max);
         Amount = unit == "bytes" ? Size(max) : string.Create(CultureInfo.InvariantCulture, $"{max:N0} {unit}");
         Meter.CreateObservableCounter(name, () => TimesReached);
-        AgeMeter.CreateObservableGauge(name, () => TimesReached == 0 ? -1 : (Environment.TickCount64 - _lastReached) / 1000);
+        AgeMeter.CreateObservableGauge(name, () => _lastHarm < 0 ? -1 : (Environment.TickCount64 - _lastHarm) / 1000);
     }
 
     public string Name { get; }
@@ -45,11 +47,20 @@ public sealed class Limit
     /// <summary>How often something was refused, delayed or dropped. Counted for the whole process, as its memory is.</summary>
     public long TimesReached => Interlocked.Read(ref _timesReached);
 
-    /// <summary>Records that the limit was reached. The mechanisms of this library do that themselves.</summary>
+    /// <summary>Records that the limit has refused or dropped something. The mechanisms of this library do that themselves.</summary>
     public void Reached()
     {
-        Volatile.Write(ref _lastReached, Environment.TickCount64);
-        Interlocked.Increment(ref _timesReached);
+        Volatile.Write(ref _lastHarm, Environment.TickCount64);
+        Touched();
+    }
+
+    /// <summary>Records what is a part of normal operation: work waits for its turn, or a line of a log is shortened.</summary>
+    public void Touched() => Interlocked.Increment(ref _timesReached);
+
+    /// <summary>Records how long work has waited after <see cref="Touched"/>. A long wait is as bad as a refusal.</summary>
+    internal void Waited(TimeSpan wait)
+    {
+        if (wait >= LongWait) Volatile.Write(ref _lastHarm, Environment.TickCount64);
     }
 
     /// <summary>Completes an error message with the name of the limit, and says that it is MiniKube's.</summary>

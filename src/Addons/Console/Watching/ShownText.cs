@@ -16,7 +16,7 @@ internal static class ShownText
     public static string Of(string text)
     {
         if (text.Length <= Longest) return text;
-        Length.Reached();
+        Length.Touched();
         return $"{text.AsSpan(0, char.IsHighSurrogate(text[Longest - 1]) ? Longest - 1 : Longest)}…";
     }
 }

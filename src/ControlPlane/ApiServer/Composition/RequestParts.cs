@@ -82,7 +82,7 @@ public static class RequestParts
     {
         TimeProvider time = services.GetRequiredService<TimeProvider>();
         var dispatcher = options.Protections
-            ? new SeatDispatcher(time) { UserShare = ApiLimits.UserShare, ShareReached = UserLimits.Seats.Reached }
+            ? new SeatDispatcher(time) { UserShare = ApiLimits.UserShare, ShareReached = UserLimits.Seats.Touched }
             : new SeatDispatcher(time);
         var status = new FlowStatus(storage.Reader, services.GetRequiredService<IObjectWriter>(), time, log);
         ConfigurationFile.Require(options is { MaxRequestsInFlight: >= 0, MaxMutatingRequestsInFlight: >= 0 },

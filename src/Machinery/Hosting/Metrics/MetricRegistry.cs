@@ -21,7 +21,8 @@ public sealed class MetricRegistry
         if (!includeProcess) return;
         ProcessMetrics.AddTo(this);
         Add(LimitMetric.MetricName, () => new LimitMetric());
-        Collect("minikube_limit_last_reached_age_seconds", "Seconds since a limit of MiniKube last refused, delayed or dropped something.",
+        Collect("minikube_limit_last_reached_age_seconds",
+            "Seconds since a limit of MiniKube last refused or dropped something, or made it wait ten seconds.",
             ["limit"], LimitMetric.Ages);
     }
 

@@ -121,7 +121,7 @@ internal sealed class TlsInput(IDuplexPipe transport, KeyedConcurrency turn, Sem
     {
         if (_records >= RecordsPerTurn)
         {
-            if (recordTurn.CurrentCount == 0) Records.Reached();
+            if (recordTurn.CurrentCount == 0) Records.Touched();
             await recordTurn.TakeTurnAsync(cancellationToken).ConfigureAwait(false);
             _records = 0;
         }

@@ -41,7 +41,7 @@ public sealed class ChangeBatches
         var taken = ordered.TakeWhile(c => (size += c.Size) - c.Size < Size).ToList();
         var later = ordered[taken.Count..];
         _waiting = later.ToDictionary(c => c.Name, c => c.Since);
-        if (later.Count > 0) WriteSize.Reached();
+        if (later.Count > 0) WriteSize.Touched();
         if (later.Count == 0 && changes.Count > 0) return wanted;
 
         foreach (var change in taken.Where(c => c.New is null).Concat(InTheWay(later, taken))) ports.Remove(change.Name);

@@ -83,7 +83,7 @@ internal sealed class LongWork(SemaphoreSlim turns)
         try
         {
             if (share?.CurrentCount == 0 || turns.CurrentCount == 0)
-                Running.Reached();
+                Running.Touched();
             share?.Wait(cancellationToken);
             hasShare = true;
             turns.Wait(cancellationToken);

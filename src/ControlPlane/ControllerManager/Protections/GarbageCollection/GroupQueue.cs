@@ -32,7 +32,7 @@ internal sealed class GroupQueue
     {
         var fits = Keys.Count < (_turns.CountOf(_namespaceOf(key)) < ReservedPerNamespace ? 5 * Handover.Max : Handover.Max);
         if (fits) Keys.Add(key);
-        else Handover.Reached();
+        else Handover.Touched();
         return fits;
     }
 }

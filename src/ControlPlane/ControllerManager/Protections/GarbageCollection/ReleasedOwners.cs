@@ -24,7 +24,7 @@ internal sealed class ReleasedOwners
 
     public void Add(PartialObject owner)
     {
-        if (SetOf(owner).Add(IdentityOf(owner))) Remembered.Reached();
+        if (SetOf(owner).Add(IdentityOf(owner))) Remembered.Touched();
     }
 
     /// <summary>For an owner that is back because the store was restored.</summary>

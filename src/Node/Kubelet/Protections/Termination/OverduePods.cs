@@ -45,9 +45,8 @@ public sealed class OverduePods(IPodCgroups cgroups, string cgroupRoot, IEventRe
 
     private void Kill(Pod pod, string cgroup)
     {
-        Overdue.Reached();
         if (cgroups.Measure(cgroup).Tasks > 0)
-            events.Event(pod, "Warning", "ExceededGracePeriod", Overdue.Explain("Killing the processes that have not stopped in time"));
+            events.Event(pod, "Warning", "ExceededGracePeriod", Overdue.Refuse("Killing the processes that have not stopped in time"));
         try
         {
             cgroups.Remove(cgroup);

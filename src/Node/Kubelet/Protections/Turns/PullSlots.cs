@@ -34,7 +34,7 @@ public sealed class PullSlots : IPullSlots
         {
             _waiting.Add(slot);
             Grant();
-            if (!slot.Granted.Task.IsCompleted) Pulls.Reached();
+            if (!slot.Granted.Task.IsCompleted) Pulls.Touched();
         }
         try
         {
