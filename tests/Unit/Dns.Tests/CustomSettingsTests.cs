@@ -30,10 +30,11 @@ public sealed class CustomSettingsTests : INameServerClient, IDisposable
         _forwarder = new Forwarder([IPEndPoint.Parse("192.0.2.1:53")], this, _time, NullLogger.Instance);
         var metrics = new DnsMetrics(_registry, 53);
         metrics.Observe(_forwarder);
+        var node = new Node { Status = new() { Addresses = [new() { Address = "10.5.5.5" }] } };
         _handler = new QueryHandler(() => SmallCluster.Records, _forwarder, metrics, _time)
         {
             Settings = () => _settings,
-            Nodes = new NodeNames(name => name == "m1" ? new Node { Status = new() { Addresses = [new() { Address = "10.5.5.5" }] } } : null),
+            Nodes = new NodeNames(name => name == "m1" ? node : null),
         };
     }
 

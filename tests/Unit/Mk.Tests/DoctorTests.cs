@@ -110,10 +110,12 @@ public sealed partial class DoctorTests
     }
 
     [Theory]
-    [InlineData("0::/a/b", "/sys/fs/cgroup/a/cpu.max", "50000 100000\n", "echo max > /sys/fs/cgroup/a/cpu.max")]
+    [InlineData("0::/a/b", "/sys/fs/cgroup/a/cpu.max", "50000 100000\n", "echo max | sudo tee /sys/fs/cgroup/a/cpu.max")]
     [InlineData("0::/a/b", "/sys/fs/cgroup/a/b/cpu.max", "max 100000\n", null)]
-    [InlineData("3:cpu,cpuacct:/a", "/sys/fs/cgroup/cpu/a/cpu.cfs_quota_us", "50000\n", "echo -1 > /sys/fs/cgroup/cpu/a/cpu.cfs_quota_us")]
-    [InlineData("0::/../b", "/proc/7/root/sys/fs/cgroup/cpu.max", "50000 100000\n", "echo max > /proc/7/root/sys/fs/cgroup/cpu.max")]
+    [InlineData("3:cpu,cpuacct:/a", "/sys/fs/cgroup/cpu/a/cpu.cfs_quota_us", "50000\n",
+        "echo -1 | sudo tee /sys/fs/cgroup/cpu/a/cpu.cfs_quota_us")]
+    [InlineData("0::/../b", "/proc/7/root/sys/fs/cgroup/cpu.max", "50000 100000\n",
+        "echo max | sudo tee /proc/7/root/sys/fs/cgroup/cpu.max")]
     [InlineData("3:cpu:/a", "/sys/fs/cgroup/cpu/a/cpu.cfs_quota_us", "-1\n", null)]
     [InlineData("3:cpuset:/a", "/sys/fs/cgroup/cpu/a/cpu.cfs_quota_us", "50000\n", null)]
     public void CPU_limits_of_the_control_plane_are_found(string cgroup, string file, string content, string? fix)

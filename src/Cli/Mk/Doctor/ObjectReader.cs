@@ -85,6 +85,7 @@ internal sealed class ObjectReader(KubeClient client, CancellationToken deadline
 
     private async Task<ApiFacts> AddPodsAsync(ApiFacts facts) => facts with
     {
+        Namespaces = await ListAsync<Namespace>(),
         Pods = await ListAsync<Pod>(),
         Deployments = await ListAsync<Deployment>(),
         DaemonSets = await ListAsync<DaemonSet>(),
@@ -103,7 +104,6 @@ internal sealed class ObjectReader(KubeClient client, CancellationToken deadline
         {
             UnencryptedSecrets = (int)(metrics.Sum("mk_apiserver_unencrypted_secrets") ?? 0),
             UndecryptableObjects = (int)(metrics.Sum("mk_apiserver_undecryptable_objects") ?? 0),
-            Namespaces = await ListAsync<Namespace>(),
             FailedKills = [.. facts.Warnings.Where(e => e.Reason == "FailedKillPod")],
             ConfigMaps = await ListAsync<ConfigMap>(),
             ClusterRoleBindings = await ListAsync<ClusterRoleBinding>(),

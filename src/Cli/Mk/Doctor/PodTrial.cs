@@ -1,3 +1,4 @@
+using MiniKube.Cli.Mk.Doctor.Checks;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -68,6 +69,8 @@ internal sealed class PodTrial(KubeClient client, TimeProvider time)
     {
         var kubelet = facts.Processes.FirstOrDefault(process => process.Process.Name == $"kubelet-{node.Name}");
         if (kubelet is null) return "mk does not run its kubelet";
+        if (DiskChecks.IsSick(facts, node.Name)) return "its disk takes no writes";
+
         return kubelet.IsHealthy && node.IsReady && NodeStrain.Of(node).Count == 0 ? null : "it is known to take no pods";
     }
 

@@ -63,7 +63,7 @@ internal static partial class ControlPlaneChecks
         new Finding(Severity.Warning,
             string.Create(CultureInfo.InvariantCulture, $"a limit of {g.Key.Cores:0.##} CPUs applies to {string.Join(", ", g)}"),
             "A throttled process misses heartbeats and falls behind its queue, which looks like Deployments that are lost.",
-            $"echo {g.Key.Unlimited} > {g.Key.File}"));
+            $"echo {g.Key.Unlimited} | sudo tee {g.Key.File}"));
 
     /// <summary>Starting single processes does not help then, because the network has to be set up too.</summary>
     private static bool IsStopped(Facts facts) => facts.Processes.Where(p => !p.IsRemote).ToList() is [_, ..] own

@@ -55,7 +55,8 @@ internal static class DataChecks
     {
         if (facts.Processes.Max(p => Share(p, "size", "quota")) is not (>= NearlyFull and var used)) yield break;
         yield return new Finding(Severity.Warning, Text($"the store uses {used * 100:0}% of its quota"),
-            "At 100%, the store refuses writes, while reads still work.", facts.OnControlPlane() + FreeSpace);
+            "At 100%, the store refuses writes, while reads still work.",
+            $"{facts.OnControlPlane()}raise the quota, or delete objects that you do not need, and then: {FreeSpace}");
     }
 
     public static IEnumerable<Finding> DisksAreFast(Facts facts) =>
@@ -91,7 +92,9 @@ internal static class DataChecks
     {
         if (member.Faults.Count > 0) return $"mk heal {member.Process.Name}";
         if (DiskChecks.MakeRoom(facts, member.Machine) is { } known) return known;
-        return Share(member, "size", "diskSize") >= NoticeablePart ? FreeSpace : "free space, or enlarge the disk; `df -h` shows what is left";
+        return Share(member, "size", "diskSize") >= NoticeablePart
+            ? FreeSpace
+            : "free space, or enlarge the disk; `df -h` shows what is left";
     }
 
     /// <summary>Null if the process does not report both numbers.</summary>

@@ -7,7 +7,7 @@ namespace MiniKube.Cli.Mk.Doctor.Checks;
 /// <summary>Whether each machine can write to its disks.</summary>
 internal static partial class DiskChecks
 {
-    private const string Effect = "Its pods and its member of the store cannot write. "
+    private const string Effect = "Its pods may fail, and its member of the store may step aside. "
         + "The other machines go on, as long as a majority of the control plane can.";
 
     public static IEnumerable<Finding> TakeWrites(Facts facts) =>

@@ -74,6 +74,7 @@ internal static class PodChecks
         var api = facts.Api!;
         return from workload in Workloads(api)
                where workload.Has < workload.Wants && !workload.Item.IsBeingDeleted
+               where !api.Namespaces.Any(ns => ns.Name == workload.Item.Namespace && ns.IsBeingDeleted)
                let creator = api.ReplicaSets.FirstOrDefault(s => s.ControllerRef?.Uid == workload.Item.Uid && s.Spec?.Replicas > 0)
                let warning = api.LastWarning(creator ?? workload.Item)
                where warning.Length > 0 || IsPastStart(workload.Item, facts.Now)

@@ -55,7 +55,7 @@ internal static partial class SymptomChecks
         where limit.SecondsAgo < Recent.TotalSeconds
         group limit.Component by limit.Name into same
         select new Finding(Severity.Error, $"MiniKube's limit {same.Key} has acted in {Advice.List(same)}",
-            "It has refused, delayed or dropped something in the last two minutes. Kubernetes does not have this limit.",
+            "In the last two minutes, it has refused or dropped something, or made it wait for long. Kubernetes does not have this limit.",
             $"look up {same.Key} in docs/reference/limits-against-abuse.md");
 
     public static string? UnexaminedMachines(Facts facts) =>

@@ -1,7 +1,7 @@
 namespace MiniKube.Machinery.Cluster.Observation.Checkups;
 
-/// <summary>What a machine finds when it examines itself. It has facts and no advice, because another machine may have sent it, and must not
-/// choose the commands that the administrator runs.</summary>
+/// <summary>What a machine finds when it examines itself. It has facts and no advice, because another machine may have sent it, and must
+/// not choose the commands that the administrator runs.</summary>
 public sealed record Checkup
 {
     /// <summary>Those that the cluster keeps data on. Empty if they could not be tried, which needs root.</summary>

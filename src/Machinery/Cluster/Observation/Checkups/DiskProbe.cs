@@ -19,7 +19,7 @@ internal static class DiskProbe
     {
         if (!Environment.IsPrivilegedProcess) return [];
 
-        string[] folders = [paths.Root, paths.Store(1), paths.Volumes, paths.Node(1)];
+        string[] folders = [paths.Root, paths.Store(1), paths.Volumes, paths.Node(1), "/run"];
         var mounts = DriveInfo.GetDrives().Select(drive => drive.Name).ToList();
         var disks = folders.Where(Directory.Exists).Select(StateFiles.Resolve).GroupBy(folder => MountOf(folder, mounts));
         return await Task.WhenAll(disks.Select(disk => ReadAsync(disk.Key, disk.First(), cancellationToken))).ConfigureAwait(false);
