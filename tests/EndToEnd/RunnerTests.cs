@@ -73,8 +73,8 @@ public sealed class RunnerTests : IAsyncLifetime
         (await ReleaseAsync("", "long")).MustSucceed().MustSay("Not passed on this source yet: load, native,");
         Assert.Equal(["seeds", "etcd", "packages", "machines"], await RanAsync());
 
-        (await ReleaseAsync("", "")).MustFail().MustSay("✗ load").MustSay("12 passed, 1 failed");
-        Assert.Equal(["load", "native", "native", "native", "upgrade", "cloud", "power-cuts"], await RanAsync());
+        (await ReleaseAsync("", "")).MustFail().MustSay("✗ load").MustSay("16 passed, 1 failed");
+        Assert.Equal(["load", "native", "native", "native", "upgrade", "cloud", "sick-disks", "remedies", "power-cuts"], await RanAsync());
 
         (await ReleaseAsync("touch artifacts/mended;", "")).MustSucceed().MustSay("All parts have passed");
         Assert.Equal(["load"], await RanAsync());

@@ -4,7 +4,7 @@
 
 # Without barriers, what a machine synchronizes reaches the file, but need not reach the real disk.
 # The loop device ends with the mount namespace of the caller.
-mount_disk() { mount -o loop,nobarrier,noinit_itable "$folder/disk" "$root"; }
+mount_disk() { mount -o loop,nobarrier,noinit_itable,errors=remount-ro "$folder/disk" "$root"; }
 
 # A new mount would otherwise get the same file system, with its page cache.
 wait_for_release() {
@@ -64,6 +64,13 @@ open(my $top, "<", "/proc/$init/root") or die "error: cannot open the files of t
 -b $device && (stat $top)[0] == (stat $device)[6] or die "error: the machine does not run from its own disk\n";
 ioctl($top, $EXT4_IOC_SHUTDOWN, $NOLOGFLUSH) or die "error: cannot shut the file system down: $!\n";
 END
+}
+
+break_disk() {
+  local device
+  device=$(losetup --noheadings --output NAME --associated "$folder/disk")
+  [ -b "$device" ] || fail "$machine is not running"
+  echo "lab break-disk" >"/sys/fs/ext4/${device##*/}/trigger_fs_error"
 }
 
 # Uses the hierarchy of cgroup v2, which systemd also mounts beside those of v1. A process that is frozen there can still be killed.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # shellcheck disable=SC2154,SC2034 # The variables are shared with the script that sources this file, and with those in PowerCuts.
-# What `cloud` and `upgrade` share: the options, a cluster of three machines, and the run of the steps. The script sets $here, $machines and
+# What the scripts with steps share: the options, a cluster of three machines, and the run of the steps. A script sets $here, $machines and
 # $steps, and has the functions `usage`, `set_up`, and step_NAME for each step.
 
 export MK_LAB=${MK_LAB:-/var/lib/mk-${0##*/}-$$}
@@ -56,7 +56,7 @@ printed() { grep -qE "$1" typed || fail "the command has not printed \"$1\""; }
 # The commands of the README. A script can give a machine further options with the function options_NAME.
 create_cluster() {
   local each join
-  type_on m1 "sudo mk init $(patiently)"
+  type_on m1 "sudo mk init $(patiently) $(! declare -F options_m1 >/dev/null || options_m1)"
   join=$(grep -oE 'sudo mk join .*--control-plane' typed)
   for each in "${machines[@]:1}"; do
     type_on "$each" "$join $(patiently) $(! declare -F "options_$each" >/dev/null || "options_$each")"
@@ -99,11 +99,11 @@ check_no_restart() { # file with an earlier output of `containers`
 }
 
 # A machine is a PID namespace, which ends where a real one would boot again.
-reboot_machine() {
-  local init end=$((SECONDS + $(patience)))
+reboot_machine() { # machine, the command if it is not the usual one
+  local init command=${2:-sudo systemctl reboot} end=$((SECONDS + $(patience)))
   init=$(cut -d' ' -f1 "$MK_LAB/$1/pid")
-  echo "$(date -u +%T) $1\$ sudo systemctl reboot"
-  lab run "$1" 'sudo systemctl reboot' </dev/null || true
+  echo "$(date -u +%T) $1\$ $command"
+  lab run "$1" "$command" </dev/null || true
   while [ -d "/proc/$init" ]; do
     ((SECONDS < end)) || fail "$1 does not shut down"
     sleep 1
