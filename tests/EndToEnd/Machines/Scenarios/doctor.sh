@@ -15,8 +15,6 @@ passes() { # machine, name of the check
   grep -qF "✓ $2" diagnosis
 }
 
-is_green() { lab run "$1" 'sudo mk doctor && sudo mk status' </dev/null; } # machine
-
 diagnose() { # machine, pattern
   eventually "the doctor on $1 finds: $2" finds "$1" "$2"
   head -n 3 finding
