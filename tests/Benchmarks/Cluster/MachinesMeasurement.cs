@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Benchmarks.Cluster;
@@ -47,6 +48,7 @@ internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
         var (init, output) = await TimeAsync("mk init, until the node is Ready", "m1", "sudo mk init", MaxInitSeconds);
         note(init);
         note(await IdleAsync("our processes in an idle cluster on one machine (PSS)", "m1", MaxClusterMegabytes));
+        await PrintFlushesAsync();
 
         var join = output.Select(line => line.Split('#')[0].Trim()).First(line =>
             line.StartsWith("sudo mk join ", StringComparison.Ordinal) && !line.Contains("--control-plane", StringComparison.Ordinal));
@@ -92,6 +94,16 @@ internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
         var (ours, all) = (programs.FindAll(p => p.IsOurs), programs.Sum(p => p.Megabytes));
         return new Finding(what, ours.Sum(p => p.Megabytes), limit, "MB", FormattableString.Invariant(
             $"{ours.Sum(p => p.Processes)} processes, {ours.Sum(p => p.OwnMegabytes):0} anonymous; {all:0} MB with the other programs"));
+    }
+
+    private async Task PrintFlushesAsync()
+    {
+        var before = await CountAsync();
+        await Task.Delay(TimeSpan.FromMinutes(1));
+        Console.WriteLine(FormattableString.Invariant($"the idle store flushes its log {await CountAsync() - before:0} times a minute"));
+
+        async Task<double?> CountAsync() => new MetricsText(await LabAsync("root", "m1", "curl -sSf http://127.0.0.1:2381/metrics"))
+            .Sum("etcd_disk_wal_fsync_duration_seconds_count");
     }
 
     private int InitOf(string machine) =>
