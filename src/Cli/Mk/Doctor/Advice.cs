@@ -16,7 +16,8 @@ internal static class Advice
     public static string OnControlPlane(this Facts facts) => facts.IsWorker ? "on the control plane: " : "";
 
     public static string JoinAgain(bool isControlPlane) =>
-        $"join again with the command that `mk token create{(isControlPlane ? " --control-plane" : "")}` prints on the control plane";
+        $"join again with the command that `mk token create{(isControlPlane ? " --control-plane" : "")} --print-join-command` prints "
+        + "on the control plane";
 
     /// <summary>For this machine, if it can no longer talk to the cluster.</summary>
     public static string ResetAndJoin(this Facts facts) => $"run `mk leave {facts.Spec.NodeName(1)}` on the control plane "

@@ -46,7 +46,8 @@ public static partial class StoreDamage
         var down = intact.FindAll(p => !Problems.Responds(p));
         return ((intact.Count - down.Count) * 2 > all.Count ? "" : $"first start {Names(down, " and ")}; then ") + (isMachine
             ? $"{Where(damaged)}run `mk leave`, which keeps the volumes, "
-                + $"and join again with the command that `mk token create --control-plane` prints on {intact[0].Machine}"
+                + "and join again with the command that `mk token create --control-plane --print-join-command` prints "
+                + $"on {intact[0].Machine}"
             : $"copy the data of the other members: {store} snapshot save FILE && {restore}");
     }
 

@@ -10,7 +10,7 @@ namespace MiniKube.Cli.Mk.Doctor.Checks;
 /// <summary>Whether the machines of a cluster are up, and fit together.</summary>
 internal static class MachineSetChecks
 {
-    public const string JoinControlPlane = "mk token create --control-plane, and run the command that it prints on";
+    public const string JoinControlPlane = "mk token create --control-plane --print-join-command, and run the command that it prints on";
 
     private const int MaxQuoteLength = 300;
 
