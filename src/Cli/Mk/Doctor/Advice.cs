@@ -34,4 +34,7 @@ internal static class Advice
         var all = names.Distinct().ToList();
         return string.Join(", ", all.Take(MaxNames)) + (all.Count > MaxNames ? $" and {all.Count - MaxNames} more" : "");
     }
+
+    /// <summary>The message of an event or an error, short enough for a finding.</summary>
+    public static string Quote(string? message) => LongText.Shorten(message ?? "", MaxQuoteLength);
 }

@@ -1,5 +1,4 @@
 using MiniKube.Cli.Mk.Doctor.Checks;
-using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -20,7 +19,6 @@ internal sealed class PodTrial(KubeClient client, TimeProvider time)
     public const string Label = "mk.dev/doctor";
 
     private const string NamePrefix = "mk-doctor-";
-    private const int MaxQuoteLength = 300;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(300);
 
@@ -56,7 +54,7 @@ internal sealed class PodTrial(KubeClient client, TimeProvider time)
         }
         catch (Exception e) when (ObjectReader.IsFailure(e) && !cancellationToken.IsCancellationRequested)
         {
-            return new PodStart(node, Obstacle: LongText.Shorten(e.Message, MaxQuoteLength));
+            return new PodStart(node, Obstacle: Advice.Quote(e.Message));
         }
         finally
         {
@@ -109,7 +107,7 @@ internal sealed class PodTrial(KubeClient client, TimeProvider time)
             if (!pod.IsTerminal && waited < LimitAfterWarning) continue;
 
             if (await FailureOfAsync(pod, cancellationToken) is { } failure)
-                return new PodStart(node, LongText.Shorten(failure, MaxQuoteLength));
+                return new PodStart(node, Advice.Quote(failure));
             if (waited >= Limit) return new PodStart(node, $"It has not started within {Limit.TotalSeconds} seconds.");
         }
     }

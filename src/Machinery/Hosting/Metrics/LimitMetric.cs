@@ -9,7 +9,7 @@ internal sealed class LimitMetric() : Metric(MetricName, "Times that a limit of 
 {
     public const string MetricName = "minikube_limit_reached_total";
 
-    /// <summary>The seconds since each limit that was ever reached was last reached.</summary>
+    /// <summary>The values of <see cref="Limit.AgeMeterName"/>, without the limits that have done no harm.</summary>
     public static IEnumerable<(string[] Labels, double Value)> Ages() => Read(Limit.AgeMeterName).Where(limit => limit.Value >= 0)
         .GroupBy(limit => limit.Name, limit => limit.Value).Select(same => (new[] { same.Key }, (double)same.Min()));
 

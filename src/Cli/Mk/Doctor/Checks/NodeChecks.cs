@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Cluster.Observation;
 
@@ -7,8 +6,6 @@ namespace MiniKube.Cli.Mk.Doctor.Checks;
 /// <summary>Whether every node has its Node, and takes pods.</summary>
 internal static class NodeChecks
 {
-    private const int MaxQuoteLength = 300;
-
     /// <summary>A kubelet registers only when it starts, and <c>mk up</c> restarts one that has no Node.</summary>
     public static IEnumerable<Finding> AreRegistered(Facts facts) => facts.NodesWithoutObject.Select(node =>
         new Finding(Severity.Error, $"the Node {node} was deleted, or has not registered yet",
@@ -39,7 +36,7 @@ internal static class NodeChecks
         let last = ofNode.MaxBy(SymptomChecks.LastSeen)!
         let pods = Advice.List(ofNode.Select(w => $"{w.InvolvedObject!.Namespace}/{w.InvolvedObject.Name}"))
         select new Finding(Severity.Error, $"the node {ofNode.Key} has evicted or refused pods in the last two minutes: {pods}",
-            $"{last.Reason}: {LongText.Shorten(last.Message ?? "", MaxQuoteLength)}",
+            $"{last.Reason}: {Advice.Quote(last.Message)}",
             $"kubectl get events -n {last.Namespace} --field-selector type=Warning");
 
     private static bool IsRefusal(string? reason) =>

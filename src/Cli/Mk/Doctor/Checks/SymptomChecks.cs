@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -12,7 +11,6 @@ internal static partial class SymptomChecks
     /// <summary>Something that has not happened for this long is over, unless it is known to repeat more slowly.</summary>
     public static readonly TimeSpan Recent = TimeSpan.FromMinutes(2);
 
-    private const int MaxQuoteLength = 300;
     private const int MinRepeats = 3;
 
     /// <summary>Warnings that end sooner belong to a start, such as that of a volume that is not bound yet.</summary>
@@ -39,7 +37,7 @@ internal static partial class SymptomChecks
         group warning by warning.Reason into same
         let first = same.First()
         select new Finding(Severity.Error, $"warnings repeat ({same.Key}): {Advice.List(same.Select(w => Subject(w.InvolvedObject)))}",
-            LongText.Shorten(first.Message ?? "", MaxQuoteLength),
+            Advice.Quote(first.Message),
             $"kubectl get events -n {first.Namespace} --field-selector type=Warning");
 
     public static IEnumerable<Finding> NoUnitHasFailed(Facts facts) =>
