@@ -14,6 +14,9 @@ internal sealed partial class Comparison(Client kubectl, Client mk, int minor, i
     /// <summary>The minor version of the kubectl that mk follows.</summary>
     private const int Followed = 36;
 
+    /// <summary>How often kubectl is asked again for a description, because it prints the keys of a Go map in a random order.</summary>
+    private const int MaxDescriptions = 30;
+
     private readonly List<KnownDifference> _known = KnownDifference.Read(minor);
 
     /// <summary>The lines that the variables of the README choose.</summary>
@@ -79,6 +82,7 @@ internal sealed partial class Comparison(Client kubectl, Client mk, int minor, i
             if (minor < Followed && UnknownFlag().IsMatch(theirs.Error)) return null;
 
             (theirs, ours) = (theirs.Normalize(line), ours.Normalize(line));
+            if (line.Verb == "describe") theirs = await RepeatUntilEqualAsync(line, theirs, ours, timeouts[attempt]);
             string[] different = [.. Outcome.Kinds.Where(kind => theirs[kind] != ours[kind])];
             string? kind = different.FirstOrDefault(kind => !KnownDifference.Explain(_known, kind, line, theirs, ours));
             int shortestLimit = line.Text.Contains("--timeout", StringComparison.Ordinal) ? timeouts[attempt] : 5;
@@ -87,6 +91,19 @@ internal sealed partial class Comparison(Client kubectl, Client mk, int minor, i
             if (kind is null || attempt == timeouts.Length - 1 || isConfirmed)
                 return new Verdict(line, theirs, ours, kind, IsKnown: kind is null && different.Length > 0);
         }
+    }
+
+    /// <summary>The output of mk must be one that kubectl gives too, in the same order.</summary>
+    /// <returns>The last outcome of kubectl.</returns>
+    private async Task<Outcome> RepeatUntilEqualAsync(Line line, Outcome theirs, Outcome ours, int timeout)
+    {
+        for (var run = 0; run < MaxDescriptions && !KnownDifference.Explain(_known, "output", line, theirs, ours); run++)
+        {
+            using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(15 + (5 * timeout)));
+            theirs = (await kubectl.RunAsync(line, limit.Token)).Normalize(line);
+        }
+
+        return theirs;
     }
 
     private async Task<(Outcome Kubectl, Outcome Mk)> RunBothAsync(Line line, int timeout)
