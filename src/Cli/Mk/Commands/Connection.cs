@@ -136,9 +136,9 @@ public sealed class Connection
         var isInPod = files.IsMissing && choice is { Context: null, Cluster.Server: null }
             && Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is { Length: > 0 } && Directory.Exists(InClusterConfig.Folder);
         var config = isInPod ? choice.ResolveInCluster() : choice.Resolve(files, TimeProvider.System);
-        var options = new KubeClientOptions { UserAgent = "mk" };
+        var options = new KubeClientOptions { UserAgent = "mk" }.LikeKubectl();
         var limit = timeout is null ? TimeSpan.Zero : ParseTimeout(timeout);
-        if (timeout is not null) options = options with { Timeout = limit > TimeSpan.Zero ? limit : Timeout.InfiniteTimeSpan };
+        if (limit > TimeSpan.Zero) options = options with { Timeout = limit };
         if (verbosity >= RequestLog.LowestLevel)
             options = options with { Intercept = connections => new RequestLog(verbosity, TimeProvider.System, connections) };
         return new ApiSession(KubeClient.FromConfig(config, options), ns ?? config.Namespace, ns is not null) { StreamTimeout = limit };

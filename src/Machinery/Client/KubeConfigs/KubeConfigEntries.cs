@@ -21,7 +21,6 @@ public sealed record KubeConfigCluster
 
     public string? ProxyUrl { get; init; }
 
-    /// <summary>Only passed on to plugins: the client never asks for compression.</summary>
     public bool? DisableCompression { get; init; }
 
     public IReadOnlyList<KubeConfigExtension>? Extensions { get; init; }

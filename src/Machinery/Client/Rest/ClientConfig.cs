@@ -26,6 +26,9 @@ public sealed record ClientConfig
     /// <summary>Changes how connections are made, for a server that is not an API server.</summary>
     public Func<SocketsHttpHandler, SocketsHttpHandler>? AdaptConnections { get; init; }
 
+    /// <summary>Keeps a client of <see cref="KubeClientOptions.LikeKubectl"/> from asking for gzip. Other clients never do.</summary>
+    public bool DisableCompression { get; init; }
+
     public bool InsecureSkipTlsVerify { get; init; }
 
     public string? Token { get; init; }

@@ -49,6 +49,13 @@ public sealed record KubeClientOptions
     /// <summary>Wraps the client's own connections, for example to log the requests. It does not apply to <see cref="Handler"/>.</summary>
     public Func<HttpMessageHandler, HttpMessageHandler>? Intercept { get; init; }
 
+    /// <summary>Whether connections, retries and compression are those of client-go, and not the quick ones for a local network.</summary>
+    internal bool IsLikeKubectl { get; init; }
+
+    /// <summary>For a client that must reach any cluster that kubectl reaches. Like kubectl, it has no <see cref="Timeout"/>.</summary>
+    public KubeClientOptions LikeKubectl() =>
+        this with { IsLikeKubectl = true, Timeout = System.Threading.Timeout.InfiniteTimeSpan, PingInterval = TimeSpan.FromSeconds(30) };
+
     /// <summary>For interactive clients, which must detect an unresponsive server within seconds.</summary>
     public KubeClientOptions WithQuickPings() => this with { PingInterval = TimeSpan.FromSeconds(4) };
 }

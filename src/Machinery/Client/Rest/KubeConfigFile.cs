@@ -42,6 +42,7 @@ public static class KubeConfigFile
         Server = Address(cluster),
         CertificateAuthority = Pem(cluster.CertificateAuthority, cluster.CertificateAuthorityData, "certificate-authority-data"),
         TlsServerName = NonEmpty(cluster.TlsServerName),
+        DisableCompression = cluster.DisableCompression == true,
         InsecureSkipTlsVerify = cluster.InsecureSkipTlsVerify == true,
         ProxyUrl = NonEmpty(cluster.ProxyUrl),
         ClientCertificate = Pem(user.ClientCertificate, user.ClientCertificateData, "client-certificate-data"),

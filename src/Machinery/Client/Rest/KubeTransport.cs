@@ -10,7 +10,7 @@ namespace MiniKube.Machinery.Client.Rest;
 /// requests whose connection broke, and requests that the server rejected with <c>Retry-After</c>.</summary>
 internal sealed class KubeTransport : IDisposable
 {
-    private const int MaxTries = 8;
+    private const int QuickTries = 8, KubectlTries = 11;
 
     /// <summary>URLs can contain user-supplied names, and the server closes the connection if a header exceeds 32 KiB.</summary>
     private const int LongestUrl = 32_000;
@@ -85,11 +85,12 @@ internal sealed class KubeTransport : IDisposable
             try
             {
                 var response = await ConnectedAsync(request, right, cancellationToken);
-                if (attempt >= MaxTries || RetryAfter(response) is not { } wait) return response;
+                if (attempt >= (_options.IsLikeKubectl ? KubectlTries : QuickTries) || RetryAfter(response) is not { } wait)
+                    return response;
                 (delay, reason) = (wait, $"{(int)response.StatusCode}");
                 response.Dispose();
             }
-            catch (HttpRequestException e) when (attempt < MaxTries && MayRepeat(request.Method, e))
+            catch (HttpRequestException e) when (attempt < QuickTries && MayRepeat(request.Method, e) && !HasWaitedLong(e))
             {
                 delay = TimeSpan.FromMilliseconds(Math.Min(25 << attempt, 800) * (0.75 + (Random.Shared.NextDouble() / 2)));
                 reason = ConnectionErrors.Describe(e);
@@ -149,40 +150,7 @@ internal sealed class KubeTransport : IDisposable
         return config with { ClientCertificate = now.ClientCertificate, ClientKey = now.ClientKey };
     }
 
-    private HttpMessageHandler Connections(ClientConfig config)
-    {
-        if (config.AdaptConnections is { } adapt) return adapt(UsualConnections(config));
-        var connections = UsualConnections(config);
-        return config.TlsServerName is { Length: > 0 } name ? new NamedServer(name, connections) : connections;
-    }
-
-    private SocketsHttpHandler UsualConnections(ClientConfig config) => new()
-    {
-        SslOptions = TransportSecurity.Options(config),
-        ConnectTimeout = TimeSpan.FromSeconds(2),
-        EnableMultipleHttp2Connections = true,
-        // The load balancer reports a dead server at once. Pings find connections that have gone silent.
-        KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-        KeepAlivePingDelay = _options.PingInterval,
-        KeepAlivePingTimeout = _options.PingInterval,
-        PooledConnectionIdleTimeout = TimeSpan.FromMinutes(2),
-        InitialHttp2StreamWindowSize = 1 << 20,
-        AllowAutoRedirect = false,
-        UseCookies = false,
-        RequestHeaderEncodingSelector = (name, _) => RepeatedHeaders.EncodingOf(name),
-        ActivityHeadersPropagator = null,
-        UseProxy = config.ProxyUrl is not null || config.DefaultProxy is not null,
-        Proxy = config.ProxyUrl is null ? config.DefaultProxy : ProxyAt(config.ProxyUrl),
-    };
-
-    /// <summary>The platform ignores a user and a password in the address.</summary>
-    private static WebProxy ProxyAt(string url)
-    {
-        var proxy = new WebProxy(url);
-        if (proxy.Address!.UserInfo.Split(':', 2) is [{ Length: > 0 } user, .. var password])
-            proxy.Credentials = new NetworkCredential(Uri.UnescapeDataString(user), Uri.UnescapeDataString(string.Concat(password)));
-        return proxy;
-    }
+    private HttpMessageHandler Connections(ClientConfig config) => ServerConnections.Open(config, _options);
 
     private static bool IsRead(HttpMethod method) => method == HttpMethod.Get || method == HttpMethod.Head;
 
@@ -195,8 +163,14 @@ internal sealed class KubeTransport : IDisposable
         return IsRead(method) || method == HttpMethod.Put || method == HttpMethod.Delete;
     }
 
+    /// <summary>client-go gives up after one attempt to connect that has timed out.</summary>
+    private bool HasWaitedLong(HttpRequestException error) => _options.IsLikeKubectl
+        && error.InnerException is OperationCanceledException or SocketException { SocketErrorCode: SocketError.TimedOut }
+        && ConnectionErrors.NothingSent(error);
+
     private TimeSpan? RetryAfter(HttpResponseMessage response)
     {
+        if (_options.IsLikeKubectl) return (int)response.StatusCode is 429 or >= 500 ? response.Headers.RetryAfter?.Delta : null;
         if (response.StatusCode is not (HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable
             or HttpStatusCode.GatewayTimeout))
             return null;

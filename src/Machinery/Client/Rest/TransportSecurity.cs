@@ -44,6 +44,20 @@ internal sealed class TransportSecurity
         return options;
     }
 
+    /// <summary>A copy of <see cref="Options"/> for a handshake that the caller makes itself.</summary>
+    public static SslClientAuthenticationOptions Named(SslClientAuthenticationOptions usual, string name, bool offersHttp2) => new()
+    {
+        TargetHost = name,
+        ApplicationProtocols = offersHttp2
+            ? [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11]
+            : [SslApplicationProtocol.Http11],
+        AllowTlsResume = usual.AllowTlsResume,
+        CertificateChainPolicy = usual.CertificateChainPolicy,
+        ClientCertificateContext = usual.ClientCertificateContext,
+        LocalCertificateSelectionCallback = usual.LocalCertificateSelectionCallback,
+        RemoteCertificateValidationCallback = usual.RemoteCertificateValidationCallback,
+    };
+
     private static RemoteCertificateValidationCallback Verification(ClientConfig config)
     {
         var name = string.IsNullOrEmpty(config.TlsServerName) ? config.Server.IdnHost : config.TlsServerName;

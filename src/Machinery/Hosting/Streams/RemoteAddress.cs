@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Hosting.Streams;
 
@@ -33,10 +34,9 @@ public static class RemoteAddress
             ? [literal]
             : await Lookups.ResolveAsync(endpoint.Host, owner, cancellationToken).ConfigureAwait(false);
         if (addresses.Length == 0 || !addresses.All(allows)) return null;
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = await SocketDialer.ConnectAsync(addresses, endpoint.Port, cancellationToken).ConfigureAwait(false);
         try
         {
-            await socket.ConnectAsync(addresses, endpoint.Port, cancellationToken).ConfigureAwait(false);
             // A watch sends nothing, so it would wait forever for a host that is gone.
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 30);

@@ -85,7 +85,7 @@ public sealed class OidcProvider(string file, string user, TimeProvider time)
             CertificateAuthorityData = settings.GetValueOrDefault("idp-certificate-authority-data"),
         };
         var config = KubeConfigFile.Resolve(provider, new KubeConfigUser()) with { DefaultProxy = EnvironmentProxy.OfProcess };
-        await using var client = KubeClient.FromConfig(config);
+        await using var client = KubeClient.FromConfig(config, new KubeClientOptions().LikeKubectl());
         var answer = await client.Raw.SendAsync(form is null ? HttpMethod.Get : HttpMethod.Post, address.PathAndQuery,
             Encoding.UTF8.GetBytes(form ?? ""), form is null ? null : "application/x-www-form-urlencoded", null, headers,
                 cancellationToken);
