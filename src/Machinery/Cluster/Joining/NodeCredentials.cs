@@ -83,7 +83,7 @@ public sealed class NodeCredentials(MachineSpec machine, ClusterPaths paths, Tim
         try
         {
             var certificate = await WaitAsync(requests, created.Name, either.Token).ConfigureAwait(false);
-            return new IssuedCertificate(certificate, key.ExportPkcs8PrivateKeyPem() + "\n");
+            return new IssuedCertificate(certificate, key.ExportECPrivateKeyPem() + "\n");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -179,10 +179,22 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
     private void Client(CertificateAuthority cluster, string component, string server, string user, params string[] groups)
     {
         var file = paths.Kubeconfig(component);
-        if (!_isRenewal && CredentialChecks.IsKubeconfig(file)) return;
+        if (!_isRenewal && CredentialChecks.IsKubeconfig(file))
+        {
+            if (file == paths.AdminKubeconfig) ConvertKey(file);
+            return;
+        }
+
         CredentialChecks.RequireClock(cluster.Certificate, time);
         var issued = cluster.Issue(new CertificateSpec { CommonName = user, Organizations = groups, Validity = Validity });
         PemFiles.WritePrivate(file, Kubeconfig.Text(server, File.ReadAllText(paths.PkiFile("ca.crt")), user, issued));
         _issued++;
+    }
+
+    private static void ConvertKey(string kubeconfig)
+    {
+        var text = File.ReadAllText(kubeconfig);
+        var converted = Kubeconfig.WithEcKeys(text);
+        if (converted != text) PemFiles.WritePrivate(kubeconfig, converted);
     }
 }

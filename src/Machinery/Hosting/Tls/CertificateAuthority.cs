@@ -63,7 +63,8 @@ public sealed class CertificateAuthority : IDisposable
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest(Subject(spec.CommonName, spec.Organizations), key, HashAlgorithmName.SHA256);
         AddExtensions(request, spec);
-        return new IssuedCertificate(Sign(request, _time.GetUtcNow() + spec.Validity), key.ExportPkcs8PrivateKeyPem() + "\n");
+        // Java's fabric8 client takes the algorithm from the label, and takes PKCS #8 for RSA.
+        return new IssuedCertificate(Sign(request, _time.GetUtcNow() + spec.Validity), key.ExportECPrivateKeyPem() + "\n");
     }
 
     /// <summary>Signs a certificate that cannot sign others. The request contains its names and usages.</summary>

@@ -7,6 +7,7 @@ using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
@@ -43,7 +44,7 @@ internal static class KubeconfigCommand
                 (true, null) => await File.ReadAllTextAsync(paths.AdminKubeconfig, cancellationToken),
                 _ => throw new CommandException("--server does not apply to a simulated cluster, which listens on 127.0.0.1 only"),
             };
-            await Console.Out.WriteAsync(await account.ApplyAsync(result, admin, paths, cancellationToken));
+            await Console.Out.WriteAsync(await account.ApplyAsync(result, Kubeconfig.WithEcKeys(admin), paths, cancellationToken));
         });
         return command;
     }
