@@ -39,9 +39,6 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
     public Task<bool> RemoveOnePulledAsync(Func<Cri.Image, bool> includes, CancellationToken cancellationToken) =>
         RemoveAsync(includes, removed => !removed, cancellationToken);
 
-    /// <summary>Checks each tag, because any tenant can add a digest by pulling a copy of the image.</summary>
-    private static bool IsImported(Cri.Image image) => image.RepoTags.Any(tag => ImageName.Parse(tag)?.RepoDigestOf(image) is null);
-
     /// <param name="needsMore">Called before each removal, with whether an image has been removed already.</param>
     private async Task<bool> RemoveAsync(Func<Cri.Image, bool> mayRemove, Func<bool, bool> needsMore, CancellationToken cancellationToken)
     {
@@ -63,7 +60,8 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
             else _lastUsed.TryAdd(image.Id, now);
         }
         foreach (var gone in _lastUsed.Keys.Except(all.Select(i => i.Id)).ToArray()) _lastUsed.Remove(gone);
-        var removable = all.Where(i => !i.Pinned && !i.RepoTags.Contains(pauseImage) && !IsImported(i) && mayRemove(i));
+        var removable = all
+            .Where(i => !i.Pinned && !i.RepoTags.Contains(pauseImage) && !ImageName.IsImported(i) && mayRemove(i));
         foreach (var image in removable.OrderBy(i => _lastUsed[i.Id]))
         {
             if (!needsMore(removed)) break;

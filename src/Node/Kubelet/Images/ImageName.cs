@@ -39,6 +39,10 @@ public sealed partial record ImageName(string Registry, string Repository, strin
     public string? RepoDigestOf(Cri.Image image) =>
         image.RepoDigests.FirstOrDefault(name => name.StartsWith($"{Registry}/{Repository}@{Digest}", StringComparison.Ordinal));
 
+    /// <summary>Whether the image was loaded, and so cannot be pulled again. Checks each tag, because any tenant can add a digest by
+    /// pulling a copy of the image.</summary>
+    public static bool IsImported(Cri.Image image) => image.RepoTags.Any(tag => Parse(tag)?.RepoDigestOf(image) is null);
+
     /// <summary>The full reference, with the tag <c>latest</c> where none is given.</summary>
     public override string ToString() =>
         $"{Registry}/{Repository}" + (Tag is not null ? ":" + Tag : Digest is null ? ":latest" : "") + (Digest is null ? "" : "@" + Digest);

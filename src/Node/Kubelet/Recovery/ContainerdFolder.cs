@@ -19,6 +19,13 @@ internal sealed record ContainerdFolder(string Snapshotter)
 
     public string BlobOf(string digest) => Path.Combine(Content, "blobs/sha256", Path.GetFileName(digest.Split(':')[^1]));
 
+    /// <summary>The folders of the blobs that are being written.</summary>
+    public string[] Downloads() => Path.Combine(Content, "ingest") is var all && Directory.Exists(all) ? Directory.GetDirectories(all) : [];
+
+    public IEnumerable<string> BlobDigests() => Path.Combine(Content, "blobs/sha256") is var all && Directory.Exists(all)
+        ? Directory.GetFiles(all).Select(file => "sha256:" + Path.GetFileName(file))
+        : [];
+
     /// <summary>Deletes a damaged blob, because containerd would keep it in place of a new copy.</summary>
     /// <returns>Whether the blob is present and intact.</returns>
     public bool CheckBlob(string digest)

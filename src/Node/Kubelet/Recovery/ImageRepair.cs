@@ -5,7 +5,9 @@ using Containerd.Images.V1;
 using Containerd.Snapshots.V1;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Recovery;
@@ -15,6 +17,10 @@ namespace MiniKube.Node.Kubelet.Recovery;
 public sealed class ImageRepair(GrpcChannel channel, TimeProvider time, ILogger log)
 {
     private readonly ConcurrentDictionary<string, bool> _intactImages = new(StringComparer.Ordinal);
+
+    /// <summary>By the ID of an image: its lowest layer that the last check could not repair.</summary>
+    private readonly ConcurrentDictionary<string, string> _damagedLayers = new(StringComparer.Ordinal);
+
     private readonly KeyedLocks _locks = new();
     private UnpackedLayers? _layers;
     private long _lastWrite;
@@ -29,7 +35,7 @@ public sealed class ImageRepair(GrpcChannel channel, TimeProvider time, ILogger 
     public async Task StartAsync(bool isIdle, CancellationToken cancellationToken)
     {
         if (await LayersAsync(cancellationToken) is not { } layers) return;
-        _older = [.. await layers.ListKeysAsync(cancellationToken)];
+        _older = [.. (await layers.ListAsync(cancellationToken)).Select(layer => layer.Name)];
         if (isIdle) layers.Folder.RemoveReplaced();
         foreach (var key in _older.Where(key => key.StartsWith(UnpackedLayers.Temporary, StringComparison.Ordinal)))
             await layers.RemoveAsync(key, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -46,6 +52,10 @@ public sealed class ImageRepair(GrpcChannel channel, TimeProvider time, ILogger 
             var written = layers.Folder.LastWrite.Ticks;
             if (Interlocked.Exchange(ref _lastWrite, written) != written) _intactImages.Clear();
             return _intactImages.ContainsKey(image.Id) || await CheckAsync(layers, image, cancellationToken);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound && !ImageName.IsImported(image))
+        {
+            return false; // its layers were discarded with one of another image
         }
         catch (Exception e) when (e is RpcException or IOException or UnauthorizedAccessException or JsonException)
         {
@@ -65,6 +75,23 @@ public sealed class ImageRepair(GrpcChannel channel, TimeProvider time, ILogger 
         await LayersAsync(cancellationToken) is not { } layers
         || await CheckLayerAsync(layers, key, archive is null ? [] : [archive], false, cancellationToken) != Outcome.Damaged;
 
+    /// <summary>Makes the next pull download the layer for which <see cref="EnsureIntactAsync"/> has failed. containerd unpacks a loaded
+    /// image with that layer again when it is next used.</summary>
+    internal async Task DiscardDamagedLayerAsync(Cri.Image image, CancellationToken cancellationToken)
+    {
+        if (await LayersAsync(cancellationToken) is not { } layers || !_damagedLayers.TryRemove(image.Id, out var key)) return;
+        var runtime = new Cri.RuntimeService.RuntimeServiceClient(channel);
+        var containers = (await runtime.ListContainersAsync(new(), cancellationToken: cancellationToken)).Containers;
+        var sandboxes = (await runtime.ListPodSandboxAsync(new(), cancellationToken: cancellationToken)).Items;
+        HashSet<string> running =
+        [
+            .. containers.Where(c => c.State != Cri.ContainerState.ContainerExited).Select(c => c.Id),
+            .. sandboxes.Where(s => s.State == Cri.PodSandboxState.SandboxReady).Select(s => s.Id),
+        ];
+        await layers.DiscardAsync(key, running, cancellationToken);
+        _intactImages.Clear();
+    }
+
     private static string NameOf(Cri.Image image) => image.RepoTags.FirstOrDefault() ?? image.Id;
 
     private async Task<bool> CheckAsync(UnpackedLayers layers, Cri.Image image, CancellationToken cancellationToken)
@@ -82,6 +109,7 @@ public sealed class ImageRepair(GrpcChannel channel, TimeProvider time, ILogger 
             isRepaired |= outcome == Outcome.Repaired;
             if (outcome != Outcome.Damaged) continue;
             log.ImageDamaged(NameOf(image));
+            _damagedLayers[image.Id] = key;
             return false;
         }
         if (isRepaired) log.ImageRepaired(NameOf(image));
@@ -122,7 +150,10 @@ public sealed class ImageRepair(GrpcChannel channel, TimeProvider time, ILogger 
         var isIntact = Directory.Exists(files) && (_older?.Contains(layer.Name) == false || (archive.Value is { } original
             ? LayerFiles.Match(files, layers.Folder.BlobOf(original.Digest), cancellationToken)
             : layer.Labels.ContainsKey(UnpackedLayers.SourcesLabel)));
-        if (isIntact) await layers.SealAsync(layer, files, cancellationToken);
-        return isIntact;
+        if (!isIntact) return false;
+        // containerd does not sync what it unpacks, and the seal must not reach the disk before the files.
+        Posix.SyncFileSystem(layers.Folder.Snapshots);
+        await layers.SealAsync(layer, files, cancellationToken);
+        return true;
     }
 }

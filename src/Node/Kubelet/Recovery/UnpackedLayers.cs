@@ -29,6 +29,8 @@ internal sealed partial class UnpackedLayers(GrpcChannel channel, ContainerdFold
 
     public ContainerdFolder Folder => folder;
 
+    public ContentBlobs Blobs { get; } = new(channel, folder);
+
     /// <returns>Null unless the runtime is containerd with the snapshotter <c>overlayfs</c>, and its files are visible here.</returns>
     public static async Task<UnpackedLayers?> FindAsync(GrpcChannel channel, CriRuntime runtime, CancellationToken cancellationToken) =>
         (await runtime.ImageFileSystemsAsync(cancellationToken)).Select(disk => disk.FsId?.Mountpoint)
@@ -48,11 +50,22 @@ internal sealed partial class UnpackedLayers(GrpcChannel channel, ContainerdFold
 
     public static string SealOf(string files) => $"{Path.GetFileName(Path.GetDirectoryName(files))} {LayerFiles.Fingerprint(files)}";
 
-    public async Task<List<string>> ListKeysAsync(CancellationToken cancellationToken)
+    public async Task<List<Info>> ListAsync(CancellationToken cancellationToken)
     {
         using var call = _snapshots.List(new() { Snapshotter = Snapshotter }, Options(cancellationToken));
-        return await call.ResponseStream.ReadAllAsync(cancellationToken).SelectMany(batch => batch.Info.Select(info => info.Name))
-            .ToListAsync(cancellationToken);
+        return await call.ResponseStream.ReadAllAsync(cancellationToken).SelectMany(batch => batch.Info).ToListAsync(cancellationToken);
+    }
+
+    /// <summary>Removes a layer with all that lies on top of it: other layers, and the files of containers that have ended.</summary>
+    /// <param name="running">The IDs of the containers and sandboxes that run. If one of them uses the layer, nothing is removed.</param>
+    public async Task DiscardAsync(string key, IReadOnlySet<string> running, CancellationToken cancellationToken)
+    {
+        var children = (await ListAsync(cancellationToken)).ToLookup(snapshot => snapshot.Parent, snapshot => snapshot.Name);
+        List<string> keys = [key];
+        for (var i = 0; i < keys.Count; i++) keys.AddRange(children[keys[i]]);
+        if (keys.Exists(running.Contains)) return;
+        keys.Reverse();
+        foreach (var topmost in keys) await RemoveAsync(topmost, cancellationToken);
     }
 
     public async Task<Info> GetAsync(string key, CancellationToken cancellationToken) =>

@@ -1,0 +1,53 @@
+using Grpc.Core;
+using MiniKube.Node.Kubelet.Images;
+using MiniKube.Node.Kubelet.Runtime;
+
+namespace MiniKube.Node.Kubelet.Recovery;
+
+/// <summary>Lets containerd pull, and removes what a power cut has left in its way. containerd trusts its records: it does not download
+/// a blob or unpack a layer again if it has a record of it, even though the files are damaged. Thread-safe.</summary>
+public sealed class RepairedPulls(IImagePulls inner, ImageRepair repair) : IImagePulls
+{
+    public Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken) =>
+        inner.IsRecordedAsync(image, cancellationToken);
+
+    public Task<bool> EnsureIntactAsync(Cri.Image image, CancellationToken cancellationToken) =>
+        repair.EnsureIntactAsync(image, cancellationToken);
+
+    public async Task<Cri.Image> PullAsync(PullAttempt pull, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await repair.LayersAsync(cancellationToken) is not { } layers) return await inner.PullAsync(pull, cancellationToken);
+            layers.Blobs.RemoveInterruptedDownloads();
+            var image = await PullAsync(pull, layers.Blobs, cancellationToken);
+            if (await repair.EnsureIntactAsync(image, cancellationToken)) return image;
+
+            // A layer is damaged, and containerd has no archive to unpack it from.
+            await repair.DiscardDamagedLayerAsync(image, cancellationToken);
+            await layers.Blobs.RemoveDamagedAsync(cancellationToken);
+            image = await PullAsync(pull, layers.Blobs, cancellationToken);
+            if (await repair.EnsureIntactAsync(image, cancellationToken)) return image;
+            throw new RuntimeException("DataLoss", $"the node's copy of image \"{pull.Name}\" is damaged, and a container still uses it");
+        }
+        catch (Exception e) when (e is RpcException or IOException or UnauthorizedAccessException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new RuntimeException("Unknown", $"failed to repair image \"{pull.Name}\": {e.Message}", e);
+        }
+    }
+
+    private async Task<Cri.Image> PullAsync(PullAttempt pull, ContentBlobs blobs, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await inner.PullAsync(pull, cancellationToken);
+        }
+        catch (RuntimeException e) when (!e.Message.Contains("failed to resolve reference", StringComparison.Ordinal))
+        {
+            // Checking the blobs takes time, so it is skipped if the registry has refused the name.
+            if (!await blobs.RemoveDamagedAsync(cancellationToken)) throw;
+            return await inner.PullAsync(pull, cancellationToken);
+        }
+    }
+}
