@@ -51,6 +51,7 @@ services:
       CONSOLE_PORT: ${MK_CONSOLE_PORT:-8080}
       WEB_PORT: ${MK_WEB_PORT:-30080}
       DISABLE: ${MK_DISABLE:-} # as for `mk up --disable`; if empty, the cluster keeps its list
+      MULTI_TENANT: ${MK_MULTI_TENANT:-} # true or false, as for `mk up --multi-tenant`; if empty, the cluster keeps its setting
     labels: [dev.mk.console] # `mk image load` on the machine finds the cluster by this
     init: false
     cpu_shares: 8192 # not a limit: on a busy machine, `mk` must get enough time to observe all other containers

@@ -16,7 +16,8 @@ public sealed partial class ApiServerLayerTests() : ProtectionTests(Root)
     [
         "Admission/AdmissionGate.cs", "Admission/PodTopologyLabels.cs", "Admission/PolicyParamAccess.cs",
         "Admission/PriorityPlugin.cs", "Admission/ResourceQuotaPlugin.cs", "Http/Pipeline/ResourceRequests.cs",
-        "Http/Reading/WatchStream.cs", "Registry/DocumentRules.cs", "Registry/FieldTracking.cs", "Registry/ObjectRegistry.Delete.cs",
+        "Http/Reading/WatchStream.cs", "Protections/Writes/WriterLimits.cs",
+        "Registry/DocumentRules.cs", "Registry/FieldTracking.cs", "Registry/ObjectRegistry.Delete.cs",
         "Registry/ServerWriter.cs", "Requests/RequestContext.cs", "Requests/Validation/FieldErrors.cs",
         "Resources/ApiExtensions/SchemaKeywords.cs", "Resources/Core/NamespaceResource.cs", "Resources/Pods/PodBinding.cs",
         "Resources/Pods/PodSpecRules.cs", "Resources/Pods/PodStrategy.cs", "Resources/Services/ServiceRules.cs",
@@ -59,7 +60,7 @@ public sealed partial class ApiServerLayerTests() : ProtectionTests(Root)
         .Where(f => Strictness().IsMatch(File.ReadAllText(f.File)))
         .Select(f => f.Name));
 
-    [GeneratedRegex(@"\bIsStrict\b")]
+    [GeneratedRegex(@"\b(IsStrict|HasGuards)\b")]
     private static partial Regex Strictness();
 
     [GeneratedRegex(@"\bApiServer\.Protections\b")]

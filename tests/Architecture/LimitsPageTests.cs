@@ -3,28 +3,41 @@ using System.Text;
 
 namespace MiniKube.Architecture.Tests;
 
-/// <summary>Generates docs/reference/limits-against-abuse.md from the static <c>Limit</c> fields of all projects.</summary>
+/// <summary>Generates the manual's two pages of limits from the static <c>Limit</c> fields of all projects.</summary>
 public sealed class LimitsPageTests
 {
-    private const string Introduction = """
-        <!-- Generated from the Limit fields in the code. To update it: MK_WRITE_LIMITS=1 ./mk test architecture -->
-        # Limits against abuse
+    private const string Generated =
+        "<!-- Generated from the Limit fields in the code. To update it: MK_WRITE_LIMITS=1 ./mk test architecture -->\n";
 
-        These are the limits that MiniKube adds to Kubernetes, so that one user, pod or node cannot take what the others need.
+    private const string OfEveryCluster = """
+        # Limits of every cluster
 
-        - An error that a limit causes ends in `(MiniKube's limit NAME: AMOUNT)`. Those of the store keep etcd's words.
+        These limits guard access, or bound a component's own memory and threads, a pod's processes or the store's space.
+        They lie far above real use. The [limits for tenants](limits-for-tenants.md) are off unless you turn them on.
+
+        - An error or an event that a limit causes ends in `(MiniKube's limit NAME: AMOUNT)`. The store keeps etcd's words.
         - The metric `minikube_limit_reached_total{limit="NAME"}` counts how often a limit has refused, delayed or dropped something.
-          It does not count what the store, the scheduler, the kernel, a script or the load balancer enforces.
-        - Limits apply to each process separately.
-        - Each client certificate counts as a user of its own, except that a node is one user.
-          The service accounts of a namespace count as one user.
-        - In the API server, limits per user count a component's requests for custom resources and aggregated APIs separately,
-          and the control plane's writes separately for each namespace.
-        - [`--protections=false`](../secure/model.md#test-clusters-without-the-protections) turns off most of those of the API server
-          and the controller managers.
+          It does not count the limits of the store, or those under "Clusters of mk up".
+        - Limits apply to each process separately, and Kubernetes does not have them.
         - The bounds of parsers, schemas and CEL are on [another page](maximum-sizes.md).
 
         """;
+
+    private const string ForTenants = """
+        # Limits for tenants
+
+        These limits apply only in a cluster with [`--multi-tenant`](../secure/tenants.md). They refuse, delay, drop or evict what
+        Kubernetes would serve, so that one user or namespace cannot take what the others need.
+        They are reported like the [limits of every cluster](limits.md).
+
+        Each client certificate counts as a user of its own, except that a node is one user. The service accounts of a namespace
+        count as one user. A component's requests for custom resources and aggregated APIs count separately, and so do the control
+        plane's writes for each namespace.
+
+        """;
+
+    /// <summary>The introductions already say this.</summary>
+    private static readonly string[] WithoutLimit = ["No limit.", "Only the size of the object is limited."];
 
     private static readonly (string Project, string Title)[] Components =
     [
@@ -36,10 +49,12 @@ public sealed class LimitsPageTests
 
     private static readonly Lazy<List<Row>> Rows = new(() => [.. Repository.SourceProjects().SelectMany(p => Declared(p.Name, p.File))]);
 
-    [Fact]
-    public void The_page_is_what_the_code_declares()
+    [Theory]
+    [InlineData("limits.md", false)]
+    [InlineData("limits-for-tenants.md", true)]
+    public void The_page_is_what_the_code_declares(string name, bool isForTenants)
     {
-        var (file, page) = (Path.Combine(Repository.Root, "docs", "reference", "limits-against-abuse.md"), Page());
+        var (file, page) = (Path.Combine(Repository.Root, "docs", "reference", name), Page(isForTenants));
         if (Environment.GetEnvironmentVariable("MK_WRITE_LIMITS") is { Length: > 0 }) File.WriteAllText(file, page);
         Assert.Equal(page, File.ReadAllText(file));
     }
@@ -57,15 +72,17 @@ public sealed class LimitsPageTests
         });
     }
 
-    private static string Page()
+    private static string Page(bool isForTenants)
     {
-        var page = new StringBuilder(Introduction);
-        foreach (var (project, title) in Components.Where(c => Rows.Value.Exists(r => r.Project == c.Project)))
+        var page = new StringBuilder(Generated).Append(isForTenants ? ForTenants : OfEveryCluster);
+        var rows = Rows.Value.FindAll(row => row.IsForTenants == isForTenants);
+        foreach (var (project, title) in Components.Where(c => rows.Exists(r => r.Project == c.Project)))
         {
-            page.Append("\n## ").Append(title).Append("\n\n| limit | amount | what it limits | in Kubernetes |\n|---|---|---|---|\n");
-            foreach (var row in Rows.Value.Where(r => r.Project == project).OrderBy(r => r.Name, StringComparer.Ordinal))
+            page.Append("\n## ").Append(title).Append("\n\n| limit | amount | what it limits |\n|---|---|---|\n");
+            foreach (var row in rows.Where(r => r.Project == project).OrderBy(r => r.Name, StringComparer.Ordinal))
             {
-                string[] cells = [$"`{row.Name}`", row.Amount, row.Rule, row.InKubernetes];
+                var rule = WithoutLimit.Contains(row.InKubernetes) ? row.Rule : $"{row.Rule} *In Kubernetes:* {row.InKubernetes}";
+                string[] cells = [$"`{row.Name}`", row.Amount, rule];
                 page.Append("| ").AppendJoin(" | ", cells.Select(c => c.Replace("|", "\\|", StringComparison.Ordinal))).Append(" |\n");
             }
         }
@@ -83,12 +100,14 @@ public sealed class LimitsPageTests
             .Where(field => field is { IsStatic: true, FieldType.FullName: "MiniKube.Machinery.Limits.Limit" })
             .Select(field => loaded.ManifestModule.ResolveField(field.MetadataToken.ToInt32())!)
             .Select(field => field.GetValue(null)!).Distinct()
-            .Select(limit =>
-                new Row(project, Text(limit, "Name"), Text(limit, "Amount"), Text(limit, "Rule"), Text(limit, "InKubernetes")))];
+            .Select(limit => new Row(project, Text(limit, "Name"), Text(limit, "Amount"), Text(limit, "Rule"), Text(limit, "InKubernetes"),
+                (bool)Value(limit, "IsForTenants")))];
     }
 
-    private static string Text(object limit, string property) =>
-        (string)limit.GetType().GetProperty(property, BindingFlags.Public | BindingFlags.Instance)!.GetValue(limit)!;
+    private static string Text(object limit, string property) => (string)Value(limit, property);
 
-    private sealed record Row(string Project, string Name, string Amount, string Rule, string InKubernetes);
+    private static object Value(object limit, string property) =>
+        limit.GetType().GetProperty(property, BindingFlags.Public | BindingFlags.Instance)!.GetValue(limit)!;
+
+    private sealed record Row(string Project, string Name, string Amount, string Rule, string InKubernetes, bool IsForTenants);
 }

@@ -19,9 +19,7 @@ public sealed class ProxyLayerTests() : LayerTests("src/Node/Proxy", Layers)
 
     protected override IReadOnlyDictionary<string, string> InlineChecks { get; } = new Dictionary<string, string>
     {
-        ["PodNetwork/PodNetworkRules.cs"] = "the connections of pods to API servers, in a rule that the kernel applies",
         ["Policies/PolicyObjects.cs"] = "the comparisons of selectors with pods, before they are made",
-        ["Policies/PolicyPod.cs"] = "the numbers behind one port name, while a pod is read",
         ["Policies/PolicyRules.cs"] = "the rules of a namespace, while peers and ports multiply them",
         ["Services/ServiceTable.cs"] = "the size of a Service, before its ports are multiplied by its endpoints",
     };

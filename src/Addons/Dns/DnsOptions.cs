@@ -26,6 +26,9 @@ public sealed record DnsOptions
     [Flag("resolv-conf", "Resolver configuration file with the name servers to which queries are forwarded.")]
     public string ResolvConf { get; init; } = "/etc/resolv.conf";
 
+    [Flag("multi-tenant", "Give each client only a share of the server's time and of its forwarded queries.")]
+    public bool MultiTenant { get; init; }
+
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
 }

@@ -34,7 +34,7 @@ internal static class DnsProcess
 
         var nodes = new InformerFactory(client, logs, TimeProvider.System);
         var handler = new QueryHandler(() => watcher.HasSynced ? watcher.Records : null, forwarder, metrics, TimeProvider.System)
-        { Settings = () => custom.Settings, Nodes = NodeNames.Watch(nodes), Log = log };
+        { Settings = () => custom.Settings, Nodes = NodeNames.Watch(nodes), Log = log, MultiTenant = options.MultiTenant };
         var address = new IPEndPoint(IPAddress.Parse(options.BindAddress), options.Port);
         using var udp = new UdpServer(handler, TimeProvider.System, log);
         using var tcp = new TcpServer(udp.Bind(address), handler, log);

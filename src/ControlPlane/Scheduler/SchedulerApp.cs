@@ -54,7 +54,8 @@ public static class SchedulerApp
         var status = new PodStatusWriter(client, time, log);
         var profiles = new Dictionary<string, Profile>(StringComparer.Ordinal);
         Profile? ProfileOf(PodInfo pod) => profiles.GetValueOrDefault(pod.SchedulerName);
-        using var queue = new SchedulingQueue(new PrioritySort(), ProfileOf, flags.Queue ?? configuration.Queue, time);
+        var queueOptions = (flags.Queue ?? configuration.Queue) with { MultiTenant = flags.MultiTenant };
+        using var queue = new SchedulingQueue(new PrioritySort(), ProfileOf, queueOptions, time);
         var writer = new PreemptionWriter(client, informers.For<PodDisruptionBudget>().Lister, recorder, metrics, time, log);
         var (cache, signal) = (new ClusterCache(time), new StorageSignal());
         var namespaces = informers.For<Namespace>().Lister;

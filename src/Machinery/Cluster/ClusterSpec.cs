@@ -77,6 +77,9 @@ public sealed record ClusterSpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Disabled { get; init; }
 
+    /// <summary>Whether the components apply the limits that keep tenants apart. The same on all machines.</summary>
+    public bool MultiTenant { get; init; }
+
     /// <summary>The user's flags, by the name of a <see cref="Layout.Component"/>. Each machine has its own. Null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, IReadOnlyList<string>>? ComponentFlags { get; init; }
@@ -179,8 +182,12 @@ public sealed record ClusterSpec
     {
         try
         {
-            return !File.Exists(paths.SpecFile) ? null
-                : JsonSerializer.Deserialize(File.ReadAllText(paths.SpecFile), ClusterJson.Default.ClusterSpec);
+            if (!File.Exists(paths.SpecFile)) return null;
+            var json = File.ReadAllText(paths.SpecFile);
+            var spec = JsonSerializer.Deserialize(json, ClusterJson.Default.ClusterSpec);
+            return spec?.Kind.Has(ClusterFeatures.RealNodes) == true && Tenancy.IsUnstated(json)
+                ? spec with { MultiTenant = true }
+                : spec;
         }
         catch (UnauthorizedAccessException)
         {

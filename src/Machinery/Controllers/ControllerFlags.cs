@@ -7,6 +7,8 @@ namespace MiniKube.Machinery.Controllers;
 /// <summary>The flags of every process that runs controllers. They carry kube-controller-manager's names.</summary>
 public sealed record ControllerFlags
 {
+    private readonly bool? _protections;
+
     [Flag("kubeconfig", "Path to the kubeconfig file. A process in a pod uses its service account if this is not set.")]
     public string Kubeconfig { get; init; } = "";
 
@@ -23,9 +25,11 @@ public sealed record ControllerFlags
     [Flag("secure-port", "The port on which to serve health and metrics. If 0, they are not served.")]
     public int SecurePort { get; init; } = 10257;
 
-    [Flag("protections",
-        "Apply the limits that MiniKube adds to Kubernetes. Turn them off only in a cluster whose users and extensions you trust, such as one for tests.")]
-    public bool Protections { get; init; } = true;
+    [Flag("multi-tenant", "Apply the limits that keep tenants apart. They delay or skip some work that Kubernetes does.")]
+    public bool MultiTenant { get; init; }
+
+    [Flag("protections", "The same as --multi-tenant, over which it takes precedence.")]
+    public bool Protections { get => _protections ?? MultiTenant; init => _protections = value; }
 
     [FlagGroup]
     public SecureServingFlags Serving { get; init; } = new();
@@ -39,7 +43,7 @@ public sealed record ControllerFlags
     [FlagGroup]
     public TracingFlags Tracing { get; init; } = new();
 
-    /// <summary>The policy that <c>--protections</c> selects.</summary>
+    /// <summary>The policy that <c>--multi-tenant</c> selects.</summary>
     public IControllerPolicy Policy => Protections ? new ProtectivePolicy() : new KubernetesPolicy();
 
     /// <summary>The first error in the flags, or null.</summary>

@@ -4,7 +4,7 @@ using System.Globalization;
 namespace MiniKube.Machinery.Limits;
 
 /// <summary>One limit that MiniKube adds to Kubernetes. Declare it in a static field beside the code that applies it:
-/// docs/reference/limits-against-abuse.md is generated from those fields. Thread-safe.</summary>
+/// the manual's two pages of limits are generated from those fields. Thread-safe.</summary>
 public sealed class Limit
 {
     /// <summary>The meter that has a counter for each limit, under the limit's name.</summary>
@@ -43,6 +43,10 @@ public sealed class Limit
 
     /// <summary>What Kubernetes does in the same case.</summary>
     public required string InKubernetes { get; init; }
+
+    /// <summary>True if the limit rations between tenants, and so applies only with <c>--multi-tenant</c>. False if it guards access, or
+    /// bounds a component's memory, a pod's processes or the store's space far above real use, and so applies in every cluster.</summary>
+    public bool IsForTenants { get; init; }
 
     /// <summary>How often something was refused, delayed or dropped. Counted for the whole process, as its memory is.</summary>
     public long TimesReached => Interlocked.Read(ref _timesReached);

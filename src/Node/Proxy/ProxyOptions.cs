@@ -52,7 +52,7 @@ public sealed record ProxyOptions
     [Flag("metrics-clients", "The only IP addresses that may read metrics; empty allows all. Pods can reach every address of a node.")]
     public IReadOnlyList<string> MetricsClients { get; init; } = [];
 
-    [Flag("api-servers", "The IP:port of each API server behind the load balancer. The connections of pods to them are limited, too.")]
+    [Flag("api-servers", "The IP:port of each API server behind the load balancer. --multi-tenant limits the connections of pods to them.")]
     public IReadOnlyList<string> ApiServers { get; init; } = [];
 
     /// <summary>
@@ -64,15 +64,19 @@ public sealed record ProxyOptions
     [Flag("iptables-sync-period", "How often the proxy looks whether somebody else removed its rules or routes.")]
     public TimeSpan IptablesSyncPeriod { get; init; } = TimeSpan.FromSeconds(30);
 
+    [Flag("multi-tenant",
+        "Apply the limits that keep tenants apart: on the size of their Services and policies, and on their connections and packets.")]
+    public bool MultiTenant { get; init; }
+
     [Flag("namespace-size-limit",
         "The size of the Services of one namespace, beyond which its largest ones get no rules. Each port counts 5 for each of its "
-        + "addresses, and 1 for each endpoint (4 with session affinity).")]
-    public int NamespaceSizeLimit { get; init; } = DefaultNamespaceLimit;
+        + "addresses, and 1 for each endpoint (4 with session affinity). The default is 50000 with --multi-tenant, and otherwise no limit.")]
+    public int? NamespaceSizeLimit { get => field ?? (MultiTenant ? DefaultNamespaceLimit : null); init; }
 
     [Flag("namespace-dns-rate",
         "The DNS packets per second that the pods of one namespace can send from this node. The limits for bytes and TCP connections "
-        + "grow with it.")]
-    public int NamespaceDnsRate { get; init; } = DefaultDnsRate;
+        + "grow with it. The default is 5000 with --multi-tenant, and otherwise no limit.")]
+    public int? NamespaceDnsRate { get => field ?? (MultiTenant ? DefaultDnsRate : null); init; }
 
     [Flag("cleanup", "Remove all rules and routes of the proxy, and end.")]
     public bool Cleanup { get; init; }

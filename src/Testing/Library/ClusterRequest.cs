@@ -23,6 +23,7 @@ internal static class ClusterRequest
             ["nodes"] = options.Nodes,
             ["gpus"] = options.Gpus,
             ["quickEviction"] = options.QuickEviction,
+            ["multiTenant"] = options.MultiTenant,
             ["controllers"] = Texts(Controllers(options)),
             ["scheduler"] = options.Scheduler,
             ["certManager"] = options.CertManager,

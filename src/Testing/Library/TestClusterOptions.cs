@@ -13,6 +13,9 @@ public sealed record TestClusterOptions
     /// <summary>Whether the pods of a dead node are evicted after about six seconds, instead of six minutes as in Kubernetes.</summary>
     public bool QuickEviction { get; init; }
 
+    /// <summary>Whether the control plane has the limits of <c>mk init --multi-tenant</c>, which Kubernetes does not have.</summary>
+    public bool MultiTenant { get; init; }
+
     /// <summary>The controllers that run, by their names in kube-controller-manager, such as <c>garbage-collector-controller</c>.
     /// The default, <c>*</c>, stands for all. If the list is empty, none runs.</summary>
     public IReadOnlyList<string> Controllers { get; init; } = ["*"];

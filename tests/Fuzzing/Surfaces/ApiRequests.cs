@@ -102,6 +102,7 @@ internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
         using (var ecdsa = ECDsa.Create(ECCurve.NamedCurves.nistP256)) await File.WriteAllTextAsync(key, ecdsa.ExportPkcs8PrivateKeyPem());
         var options = new ApiServerOptions
         {
+            MultiTenant = true,
             Store = new ControlPlane.ApiServer.Storage.Etcd.StoreOptions { Servers = [store.Address] },
             Authentication = new AuthenticationOptions
             {

@@ -40,6 +40,7 @@ public sealed class RunningApiServer : IAsyncDisposable
         };
         var options = new ApiServerOptions
         {
+            MultiTenant = true,
             BindAddress = "127.0.0.1",
             AdvertiseAddress = "10.9.8.7",
             SecurePort = port,

@@ -13,6 +13,7 @@ using MiniKube.Node.Proxy.Composition;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.PodNetwork;
+using MiniKube.Node.Proxy.Protections;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Proxy.Tests;
@@ -118,7 +119,9 @@ public sealed class KernelFeaturesTests : IAsyncLifetime, ICommandRunner
             Endpoints = [new() { Addresses = ["10.244.1.5"] }],
         }]);
         return new FamilyRules(_options.ClusterCidr, usesNftables: false, commands).ApplyAsync(ports, [], 10256, rules =>
-            PodNetworkRules.AddLimits(rules, ["10.244.1.0/24"], [IPEndPoint.Parse("192.0.2.1:6443")], features.HasConnectionLimits),
-            default);
+        {
+            if (features.HasConnectionLimits)
+                new ApiConnections("n1", commands, null!).AddTo(rules, ["10.244.1.0/24"], [IPEndPoint.Parse("192.0.2.1:6443")], false);
+        }, default);
     }
 }

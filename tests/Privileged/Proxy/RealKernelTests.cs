@@ -8,6 +8,7 @@ using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Policies;
+using MiniKube.Node.Proxy.Protections;
 using MiniKube.Node.Proxy.Services;
 using static MiniKube.Proxy.Tests.ServiceScenario;
 
@@ -229,7 +230,7 @@ public sealed class RealKernelTests : IAsyncLifetime
         ];
         var rules = Rules(services, Slice("plain", endpoints), Slice("udp", "UDP", endpoints), Slice("sticky", endpoints),
             Slice("local", endpoints), Slice("lb", endpoints));
-        PodNetworkRules.AddLimits(rules, ["10.244.1.0/24"], [IPEndPoint.Parse("192.0.2.10:6443")]);
+        new ApiConnections("n1", null!, null!).AddTo(rules, ["10.244.1.0/24"], [IPEndPoint.Parse("192.0.2.10:6443")], false);
         PodNetworkRules.AddTo(rules, ["10.244.1.0/24"], ClusterCidr);
         return rules;
     }

@@ -1,4 +1,3 @@
-using System.Net;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -9,23 +8,6 @@ namespace MiniKube.Proxy.Tests;
 
 public sealed class RoutePlanTests
 {
-    [Fact]
-    public void OtherServersAtTheAddressOfAnApiServerHaveNoLimit()
-    {
-        var rules = new RuleSet(IpFamily.V4);
-        PodNetworkRules.AddLimits(rules, ["10.244.1.0/24"], [IPEndPoint.Parse("192.0.2.10:6443")]);
-        Assert.Matches("^-s 10.244.1.0/24 -d 192.0.2.10/32 -p tcp .* -m tcp --dport 6443 -m connlimit ",
-            Assert.Single(rules.Filter["MK-POD-LIMIT"]!));
-    }
-
-    [Fact]
-    public void PodsReachAnApiServerFromOtherPortsThanTheirNode()
-    {
-        var rules = new RuleSet(IpFamily.V4);
-        PodNetworkRules.AddLimits(rules, ["10.244.1.0/24"], [IPEndPoint.Parse("192.0.2.10:6443")]);
-        Assert.Matches("-d 192.0.2.10/32 .* --dport 6443 .*-j MASQUERADE --to-ports 1024-32767 ", Assert.Single(rules.Nat["MK-POD-MASQ"]!));
-    }
-
     private static Machinery.Api.Types.Core.Node Node(string name, string? cidr, string? ip) => new()
     {
         Metadata = new ObjectMeta { Name = name },

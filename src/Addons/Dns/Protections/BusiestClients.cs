@@ -21,6 +21,7 @@ public sealed class BusiestClients(Socket socket, TimeProvider time)
 
     private static readonly Limit TimeShare = new("dns-time-per-client", 20, "milliseconds")
     {
+        IsForTenants = true,
         Amount = "20 ms per second, or less with more than 25 clients",
         Rule = "The time of the DNS server that one client uses while its receive buffer is more than half full. Further UDP queries "
             + "of that client are dropped. A flood from many nodes or namespaces can still make the server drop the queries of "

@@ -21,6 +21,7 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
 
     private static readonly Limit Forwarded = new("dns-forwarded-queries", Forwarder.MaxConcurrent / 2, "queries")
     {
+        IsForTenants = true,
         Rule = "The queries that the DNS server forwards at the same time. One client gets at most a fifth, and less if others use "
             + "many. Further queries use dns-forwarded-reserve.",
         InKubernetes = "All clients share the 1,000 of CoreDNS's max_concurrent.",
@@ -28,6 +29,7 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
 
     private static readonly Limit Reserve = new("dns-forwarded-reserve", Forwarder.MaxConcurrent / 2, "queries")
     {
+        IsForTenants = true,
         Rule = "The forwarded queries of clients that get no more of dns-forwarded-queries, up to four each. Further ones get "
             + "SERVFAIL.",
         InKubernetes = "All clients share the 1,000 of CoreDNS's max_concurrent.",
@@ -35,8 +37,7 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
 
     public static readonly Limit TargetRecords = new("dns-records-of-external-name", MostTargetRecords, "records")
     {
-        Rule = "The records that the DNS server reads for the target of an ExternalName Service. The others are left out, which is "
-            + "not counted in the metric.",
+        Rule = "The records that the DNS server reads for the target of an ExternalName Service. The others are left out.",
         InKubernetes = "No limit.",
     };
 
@@ -47,6 +48,9 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
     private int _rotation;
 
     internal Func<CustomSettings> Settings { get; init; } = () => CustomSettings.None;
+
+    /// <summary>Whether each client gets only a share, here and in the servers that use this handler.</summary>
+    public bool MultiTenant { get; init; }
 
     internal NodeNames? Nodes { get; init; }
 
@@ -107,8 +111,8 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
     {
         if (Array.Find(block.Forwards, f => f.Covers(query.Name)) is not { } rule)
             return ResponseWriter.Empty(query, ResponseCode.ServFail);
-        using var slot = _forwarded.TryTake(client) ?? _reserve.TryTake(client);
-        if (slot is not null) return await forwarder.AskAsync(query, rule.Upstream, block.MaxAge, cancellationToken);
+        using var slot = MultiTenant ? _forwarded.TryTake(client) ?? _reserve.TryTake(client) : null;
+        if (slot is not null || !MultiTenant) return await forwarder.AskAsync(query, rule.Upstream, block.MaxAge, cancellationToken);
         forwarder.Counts.CountRejected();
         return ResponseWriter.Empty(query, ResponseCode.ServFail);
     }
@@ -121,6 +125,7 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
         var result = await ResolveAsync(asked, lookup with { Aliases = lookup.Aliases + 1 }, cancellationToken);
         var found = result.Answer ?? new Answer(ResponseReader.Code(result.Packet),
             ResponseReader.Addresses(result.Packet!, asked.Question.Length, MostTargetRecords));
+        if (found.Records.Count >= MostTargetRecords) TargetRecords.Touched();
         return answer with { Code = found.Code, Records = [.. answer.Records, .. found.Records] };
     }
 

@@ -31,6 +31,7 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
 
     private static readonly Limit Queries = new("dns-tcp-queries-per-client", 1, "query")
     {
+        IsForTenants = true,
         Rule = "The TCP queries of one client that the DNS server works on at the same time, not counting those that wait for a name "
             + "server. The others wait.",
         InKubernetes = "No limit.",
@@ -119,7 +120,7 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
     private async Task<byte[]?> AnswerInTurnAsync(byte[] packet, IPAddress client, CancellationToken cancellationToken)
     {
         ValueTask<byte[]?> answer;
-        using (await _turns.EnterAsync(client.ToString(), cancellationToken))
+        using (await _turns.EnterAsync(handler.MultiTenant ? client.ToString() : null, cancellationToken))
         {
             // Yield, so that a client that sends queries continuously cannot block the accept loop.
             await Task.Yield();

@@ -36,7 +36,7 @@ public sealed class UdpServer(QueryHandler handler, TimeProvider time, ILogger l
         using var closing = cancellationToken.Register(_socket.Dispose);
         var buffer = new byte[LargestQuery];
         var client = new SocketAddress(AddressFamily.InterNetwork);
-        var busiest = new BusiestClients(_socket, time);
+        var busiest = handler.MultiTenant ? new BusiestClients(_socket, time) : null;
         try
         {
             while (true)
@@ -45,10 +45,10 @@ public sealed class UdpServer(QueryHandler handler, TimeProvider time, ILogger l
                 var from = (IPEndPoint)AnyClient.Create(client);
                 var started = time.GetTimestamp();
                 // Nothing can be sent to port 0, and each attempt would be logged.
-                if (from.Port != 0 && !busiest.ShouldDrop(from.Address)
+                if (from.Port != 0 && busiest?.ShouldDrop(from.Address) != true
                     && !RespondAsync(buffer.AsSpan(0, length).ToArray(), client, from.Address, cancellationToken).IsCompleted)
                     client = new SocketAddress(AddressFamily.InterNetwork);
-                busiest.Charge(from.Address, time.GetElapsedTime(started));
+                busiest?.Charge(from.Address, time.GetElapsedTime(started));
             }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException && cancellationToken.IsCancellationRequested)

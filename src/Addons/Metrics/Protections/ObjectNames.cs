@@ -7,8 +7,7 @@ using MiniKube.Machinery.Limits;
 namespace MiniKube.Addons.Metrics.Protections;
 
 /// <summary>Asks the API server which objects exist. Users decide how large the objects are and how often metrics are requested, so only
-/// names are kept, and only a few lists are read at a time: one of each namespace, so that none can make the others wait.
-/// Thread-safe.</summary>
+/// names are kept, and only a few lists are read at a time. Thread-safe.</summary>
 internal sealed class ObjectNames(KubeClient client)
 {
     private static readonly Limit Lists = new("metrics-lists", 4, "lists")
@@ -17,20 +16,11 @@ internal sealed class ObjectNames(KubeClient client)
         InKubernetes = "metrics-server keeps the metadata of all pods in memory.",
     };
 
-    private static readonly Limit ListsOfNamespace = new("metrics-lists-per-namespace", 1, "list")
-    {
-        Rule = "The lists of one namespace that the metrics server reads at the same time, for requests that select by labels. The "
-            + "others wait.",
-        InKubernetes = "metrics-server keeps the metadata of all pods in memory.",
-    };
-
     private readonly KeyedConcurrency _all = new(Lists);
-    private readonly KeyedConcurrency _namespaces = new(ListsOfNamespace);
 
     public async Task<HashSet<(string Namespace, string Name)>> ListAsync<T>(string? ns, ListOptions selection,
         CancellationToken cancellationToken)
     {
-        using var turnInNamespace = await _namespaces.EnterAsync(ns, cancellationToken);
         using var turn = await _all.EnterAsync("", cancellationToken);
         // The metrics server is not allowed to read whole pods, because a stolen node could use its token.
         var projection = typeof(T) == typeof(Pod) ? "network" : null;

@@ -51,6 +51,7 @@ public static class StatusCommand
         var findings = Examination.ForStatus(facts);
         var tables = facts.Machines.Count > 0 ? MachineTable.Full(facts.Machines, facts.ApiFailure, findings.Count > 0)
             : StatusTable.Full(facts.Processes, hidesReasons);
+        if (facts.Spec.MultiTenant) tables += "Multi-tenant: the limits for tenants are on\n";
         if (facts.Spec.Disabled is { } disabled) tables += $"Disabled: {string.Join(", ", disabled)}\n";
         var rest = findings.Count > 0 ? "The cluster is not healthy.\n" + (hidesReasons ? "" : Diagnosis.Explain(findings))
             : facts.Objects is null ? "The add-ons could not be checked, because the API has not responded.\n"

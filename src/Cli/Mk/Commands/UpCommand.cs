@@ -44,6 +44,7 @@ public sealed class UpCommand
     private readonly NetworkOptions _networks = new();
     private readonly NodeSizeOptions _size = new();
     private readonly DisableOption _disable = new();
+    private readonly MultiTenantOption _tenants = new();
     private readonly ComponentOptions _components = new();
     private readonly SimulatedOptions _simulated;
     private readonly ConfigOption _config = new();
@@ -63,8 +64,8 @@ public sealed class UpCommand
         command.RequiresRoot().WorksEverywhere();
         Option[] options =
         [
-            .. up._size.All, .. up._networks.All, up._disable, .. up._components.All, .. up._simulated.All, up._config, up._timeout,
-            up._state,
+            .. up._size.All, .. up._networks.All, up._disable, up._tenants, .. up._components.All, .. up._simulated.All, up._config,
+            up._timeout, up._state,
         ];
         foreach (var option in options) command.Options.Add(option);
         command.SetAction((result, cancellationToken) => up.RunAsync(result, time, cancellationToken));
@@ -122,7 +123,7 @@ public sealed class UpCommand
         CancellationToken cancellationToken)
     {
         var others = result.CommandResult.Command.Options
-            .Except([_nodes, _console, _config, _timeout, _state, .. _simulated.All, .. _simulated.OfComponents]);
+            .Except([_nodes, _console, _tenants, _config, _timeout, _state, .. _simulated.All, .. _simulated.OfComponents]);
         if (others.FirstOrDefault(o => result.GetResult(o) is { Implicit: false }) is { } given)
             throw new CommandException($"{given.Name} does not apply to a simulated cluster, which is one process without containers or "
                 + "networks; leave it out, or start a real cluster with --simulated=false");
@@ -159,6 +160,7 @@ public sealed class UpCommand
         Layout = result.GetValue(_layout) ?? spec.Layout,
         DualStack = result.GetValue(_dualStack) ?? spec.DualStack,
         ProxyMode = result.GetValue(_proxyMode) ?? spec.ProxyMode,
+        MultiTenant = _tenants.Apply(result, spec).MultiTenant,
         Tracing = result.GetValue(_tracing) ?? spec.Tracing,
         ConsolePort = result.GetValue(_console) ?? spec.ConsolePort,
         ContainerNetwork = result.GetValue(_containers) ?? spec.ContainerNetwork,

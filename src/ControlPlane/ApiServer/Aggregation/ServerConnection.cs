@@ -21,7 +21,6 @@ public sealed class ServerConnection
     private const int MaxHeadersKiB = 16;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
-    private static readonly InputTurns Turns = new();
 
     private readonly Func<IPAddress, bool> _allows;
     private readonly Func<SslClientAuthenticationOptions> _tls;
@@ -96,7 +95,7 @@ public sealed class ServerConnection
     };
 
     private async ValueTask<Stream> ConnectAsync(string host, CancellationToken cancellationToken) =>
-        Turns.Limit(await ProxyableAddress.ConnectToAnyAsync(_endpoints, host, _allows, Network, cancellationToken), host, isPooled: true);
+        await ProxyableAddress.ConnectToAnyAsync(_endpoints, host, _allows, Network, cancellationToken);
 
     private static SslClientAuthenticationOptions Tls(APIServiceSpec spec, Func<X509Certificate2>? identity)
     {

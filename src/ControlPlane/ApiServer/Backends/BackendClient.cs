@@ -7,7 +7,7 @@ namespace MiniKube.ControlPlane.ApiServer.Backends;
 
 /// <summary>Connections to pods. The certificate of an HTTPS backend is not verified, as no credentials are sent to it.</summary>
 /// <param name="allows">The addresses that connections are allowed to.</param>
-public sealed class BackendClient(Func<IPAddress, bool> allows, InputTurns turns, IPodNetwork? network = null) : IDisposable
+public sealed class BackendClient(Func<IPAddress, bool> allows, InputTurns? turns, IPodNetwork? network = null) : IDisposable
 {
     public HttpMessageInvoker Invoker { get; } =
         new(new UnsharedConnections(allows, ClientTls.Unverified(), turns, network));

@@ -74,7 +74,7 @@ public static class AdmissionServices
         }),
     ];
 
-    /// <summary>The plugins that are protections. Without those, they run only if they are enabled by name.</summary>
+    /// <summary>The plugins for tenants. Without <c>--multi-tenant</c>, they run only if they are enabled by name.</summary>
     private static readonly string[] OwnPlugins = [ServiceExternalIPs.PluginName, ProtectedFields.PluginName];
 
     /// <summary>Plugins of Kubernetes that would have nothing to do here, so they may be enabled or disabled.</summary>
@@ -91,7 +91,8 @@ public static class AdmissionServices
 
     /// <summary>Registers every enabled plugin as <see cref="IMutatingAdmission"/>, <see cref="IValidatingAdmission"/> or both.</summary>
     /// <exception cref="ConfigurationException">There is no plugin of that name.</exception>
-    public static IServiceCollection AddAdmission(this IServiceCollection services, AdmissionOptions options, bool protections = true)
+    public static IServiceCollection AddAdmission(this IServiceCollection services, AdmissionOptions options, bool hasGuards = true,
+        bool hasTenants = true)
     {
         foreach (var (flag, names) in new[] { ("enable", options.Enabled), ("disable", options.Disabled) })
         {
@@ -107,8 +108,8 @@ public static class AdmissionServices
         foreach (var (name, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name)))
         {
             if (name is OwnerPermissions.PluginName or EventRateLimit.PluginName && !options.Enabled.Contains(name)) continue;
-            if (protections) services.AddSingleton(s => Protect(make(s), s));
-            else if (!OwnPlugins.Contains(name) || options.Enabled.Contains(name)) services.AddSingleton(make);
+            if (!hasTenants && OwnPlugins.Contains(name) && !options.Enabled.Contains(name)) continue;
+            services.AddSingleton(s => hasGuards ? Protect(make(s), s) : make(s));
         }
 
         services.AddSingleton<IReadOnlyList<IMutatingAdmission>>(s =>

@@ -42,7 +42,7 @@ public static class ApiServerHost
         using var lifetime = new ServerLifetime();
         await using ServiceProvider services =
             ServerServices.Build(options, storage, lifetime, time, logs, embedding.Network?.Invoke(storage));
-        SlowReaders? readers = options.Protections ? new(time) : null;
+        SlowReaders? readers = options.HasGuards ? new(time) : null;
         ApiPipeline pipeline = RequestParts.Pipeline(options, storage, services, health, metrics, readers, logs, embedding);
         ServerHealth.AddChecks(health, storage.Caches, lifetime);
         embedding.AddChecks(health);
@@ -63,7 +63,7 @@ public static class ApiServerHost
         {
             await using WebApplication app = await WebServer.StartAsync(options, pipeline, time, logs, ending);
             ApiLog.Serving(log, options.BindAddress, options.SecurePort);
-            LoopGroup presence = AfterStart(hooks, storage.Caches, options.Protections, time);
+            LoopGroup presence = AfterStart(hooks, storage.Caches, options.HasGuards, time);
             presence.AddTask("report of the start", ct => embedding.ReportStartAsync(hooks.Done, ct));
             if (options.ControlPlaneEndpoint.Length == 0)
                 presence.Add("endpoints of the kubernetes service", ct => endpoints.RunAsync(hooks.Done, ct));
@@ -88,7 +88,7 @@ public static class ApiServerHost
     }
 
     /// <summary>The post-start hooks, and the loops that wait for them.</summary>
-    private static LoopGroup AfterStart(PostStartHooks hooks, CacheSet caches, bool protections, TimeProvider time) =>
+    private static LoopGroup AfterStart(PostStartHooks hooks, CacheSet caches, bool hasGuards, TimeProvider time) =>
         new LoopGroup(time)
             .AddTask("post-start hooks", async ct =>
             {
@@ -98,7 +98,7 @@ public static class ApiServerHost
             .AddTask("thread pool monitor", async ct =>
             {
                 await hooks.Done.WaitAsync(ct); // the start itself holds up the pool, but more threads would only take memory
-                if (protections)
+                if (hasGuards)
                     await new StarvationMonitor().RunAsync(ct);
             })
             .Add("repair of the standard objects", hooks.RepeatAsync);

@@ -110,13 +110,26 @@ public sealed record ApiServerOptions : IKubeletClientOptions, IValidationOption
         "Time to delay the termination. During that time the server keeps serving requests normally, but /readyz returns failure, so that load balancers can remove it.")]
     public TimeSpan ShutdownDelay { get; init; } = TimeSpan.Zero;
 
+    [Flag("multi-tenant",
+        "Apply the limits and the stricter rules that keep tenants apart. They refuse or delay some requests that kube-apiserver serves.")]
+    public bool MultiTenant { get; init; }
+
     [Flag("protections",
-        "Apply the limits and the stricter rules that MiniKube adds to Kubernetes. If false, the server accepts and refuses what "
-        + "kube-apiserver does, which suits test clusters.")]
-    public bool Protections { get; init; } = true;
+        "If true, the same as --multi-tenant. If false, the server also leaves out the guards of every cluster: against stolen nodes, "
+        + "revoked watches and a full store.")]
+    public bool? Protections { get; init; }
 
     [Flag("tracing-config-file", "File with apiserver tracing configuration.")]
     public string TracingConfigFile { get; init; } = "";
+
+    /// <summary>Whether the protections apply that guard access, or bound the server's memory and the store's space.</summary>
+    public bool HasGuards => Protections ?? true;
+
+    /// <summary>Whether the protections apply that ration between tenants.</summary>
+    public bool HasTenants => Protections ?? MultiTenant;
+
+    /// <summary>Whether webhooks and nodes run beside the server, as in a test cluster, and so may have a loopback address.</summary>
+    public bool TrustsLoopback { get; init; }
 
     /// <summary>The address that other components use.</summary>
     public string Advertised =>

@@ -49,7 +49,7 @@ public static class RequestParts
         ResourceDispatcher dispatcher = Dispatcher(storage, Admission(services, metrics, time), authorizer,
             services.GetRequiredService<ServerLifetime>(), readers, time);
         var resources = new ResourceRequests(storage.Served, services.GetRequiredService<AggregatedRequests>(), authorizer, dispatcher,
-            flows, new RequestCosts(storage.Caches), reach with { IsStrict = options.Protections })
+            flows, new RequestCosts(storage.Caches), reach with { IsStrict = options.HasTenants, HasGuards = options.HasGuards })
         {
             RequestTimeout = options.RequestTimeout,
         };
@@ -57,7 +57,7 @@ public static class RequestParts
         var paths = new PathRequests(health, new VersionHandler(),
             Paths(options, storage.Served, services.GetRequiredService<AggregatedApis>(), new MetricsHandler(metrics, health, size)),
             authorizer, flows);
-        IReadOnlyList<Stage> stages = RequestStages.All(Caller(options, services, time, log), paths, resources, time, options.Protections);
+        IReadOnlyList<Stage> stages = RequestStages.All(Caller(options, services, time, log), paths, resources, time, options);
         if (Tracer.Current is { } tracer)
             stages = new TracedRequests(tracer, new KeyedRate<string>(null, TracedBurst, TracedInterval, time).TryTake, time).AddTo(stages);
         return new ApiPipeline(embedding?.Stages?.Invoke(stages, new ServerParts(storage, services)) ?? stages,
@@ -73,7 +73,7 @@ public static class RequestParts
         {
             IdentityHeaders = options.Authentication.RequestHeader,
             IsOpen = path => authentication.AllowsAnonymous(path) && open.IsOpen(path.Value ?? ""),
-            Refused = options.Protections ? new CredentialLog(log, time).Refused : reason => ApiLog.Unauthenticated(log, reason),
+            Refused = options.HasGuards ? new CredentialLog(log, time).Refused : reason => ApiLog.Unauthenticated(log, reason),
         };
     }
 
@@ -81,7 +81,7 @@ public static class RequestParts
         ILogger log)
     {
         TimeProvider time = services.GetRequiredService<TimeProvider>();
-        var dispatcher = options.Protections
+        var dispatcher = options.HasTenants
             ? new SeatDispatcher(time) { UserShare = ApiLimits.UserShare, ShareReached = UserLimits.Seats.Touched }
             : new SeatDispatcher(time);
         var status = new FlowStatus(storage.Reader, services.GetRequiredService<IObjectWriter>(), time, log);
@@ -92,7 +92,7 @@ public static class RequestParts
             new FlowMetrics(metrics), status, seats > 0 ? seats : UnlimitedSeats);
         return new FlowGate(configuration, dispatcher, time)
         {
-            ShareRefusal = options.Protections ? UserLimits.Seats.Explain(ApiErrors.TooManyRequestsMessage) : null,
+            ShareRefusal = options.HasTenants ? UserLimits.Seats.Explain(ApiErrors.TooManyRequestsMessage) : null,
             Replacement = options.EnablePriorityAndFairness
                 ? null
                 : new InFlightLimits(options.MaxRequestsInFlight, options.MaxMutatingRequestsInFlight),

@@ -9,32 +9,33 @@ namespace MiniKube.ControlPlane.ApiServer.Composition;
 /// <summary>The way of every request through the server.</summary>
 public static class RequestStages
 {
-    /// <param name="protections">Whether to include the stages that are marked as MiniKube's own.</param>
+    /// <param name="options">Decide whether to include the stages that are marked as MiniKube's own.</param>
     public static IReadOnlyList<Stage> All(
-        CallerStages caller, PathRequests paths, ResourceRequests resources, TimeProvider time, bool protections)
+        CallerStages caller, PathRequests paths, ResourceRequests resources, TimeProvider time, ApiServerOptions options)
     {
         var (open, users, batcher) = (new OpenRequests(ApiLimits.UserOpenBytes), new UserLimits(time), new WriteBatcher());
         return
         [
-            .. Own(new("memory of refused requests", open.CountRefusedAsync)),
+            .. Guard(new("memory of refused requests", open.CountRefusedAsync)),
             new("timeout", resources.LimitTimeAsync),
             Stage.OfAsync("authentication", caller.AuthenticateAsync),
             new("audit", caller.AuditAsync),
             Stage.OfAsync("impersonation", caller.ImpersonateAsync),
-            .. Own(Stage.Of("memory of open requests", open.Count)),
+            .. Guard(Stage.Of("memory of open requests", open.Count)),
             new("health, discovery and other paths", paths.AnswerAsync),
             Stage.Of("routing", resources.Route),
             Stage.OfAsync("authorization", resources.AuthorizeAsync),
             Stage.Of("context", resources.CreateContext),
-            .. Own(new("share of the user", users.CountAsync)),
+            .. ForTenants(new("share of the user", users.CountAsync)),
             Stage.OfAsync("body", resources.ReadBodyAsync),
             new("priority and fairness", resources.TakeSeatsAsync),
-            .. Own(new("seats of slow and large requests", users.WatchSeatsAsync)),
-            .. Own(new("turns of writes", users.TakeTurnAsync)),
+            .. ForTenants(new("seats of slow and large requests", users.WatchSeatsAsync)),
+            .. ForTenants(new("turns of writes", users.TakeTurnAsync)),
             new("batches of writes", batcher.JoinAsync),
             new("verb", (exchange, _) => resources.DispatchAsync(exchange)),
         ];
 
-        Stage[] Own(Stage stage) => protections ? [stage] : [];
+        Stage[] Guard(Stage stage) => options.HasGuards ? [stage] : [];
+        Stage[] ForTenants(Stage stage) => options.HasTenants ? [stage] : [];
     }
 }

@@ -22,7 +22,7 @@ public static class ServerServices
     public static ServiceProvider Build(ApiServerOptions options, StorageParts storage, ServerLifetime lifetime, TimeProvider time,
         ILoggerFactory logs, IPodNetwork? network = null)
     {
-        Func<IPAddress, bool> allows = options.Protections ? RemoteAddress.IsRemote : _ => true;
+        Func<IPAddress, bool> allows = options is { HasTenants: true, TrustsLoopback: false } ? RemoteAddress.IsRemote : _ => true;
         var services = new ServiceCollection();
         services.AddSingleton(options);
         services.AddSingleton<IValidationOptions>(options);
@@ -32,15 +32,18 @@ public static class ServerServices
         services.AddSingleton(storage.Served);
         services.AddSingleton<IObjectWriter>(s => new ServerWriter(storage.Registry, storage.Reader, s, time)
         {
-            IsStrict = options.Protections,
+            IsStrict = options.HasTenants,
+            HasGuards = options.HasGuards,
         });
         services.AddSingleton(ServiceNetwork.Parse(options.ServiceClusterIpRange, options.ServiceNodePortRange));
-        services.AddSingleton(_ => new KubeletClient(options, time, allows));
-        services.AddSingleton(_ => new BackendClient(RemoteAddress.IsRemote, new InputTurns(), network)); // as in Kubernetes
+        services.AddSingleton(_ => new KubeletClient(options, time, allows, options.HasTenants ? new() : null));
+        InputTurns? turns = options.HasTenants ? new() : null;
+        services.AddSingleton(_ => new BackendClient(RemoteAddress.IsRemote, turns, network)); // as in Kubernetes
         services.AddSingleton(new WebhookClients(storage.Reader, time, allows)
         {
             UsesClusterIps = !options.Aggregation.RoutesToEndpoints,
             Network = network,
+            HasConversionTurns = options.HasTenants,
             Calls = storage.Metrics.Counter("rest_client_requests_total", "HTTP requests to webhooks.", "code", "method", "host"),
         });
         if (network is not null)
@@ -53,9 +56,9 @@ public static class ServerServices
         services.AddSingleton(instruments);
         if (options.Audit != new AuditOptions())
             services.AddSingleton(_ => new Auditor(options.Audit, instruments,
-                options.Protections ? IAuditBacklog () => new AuditBacklog() : null));
+                options.HasTenants ? IAuditBacklog () => new AuditBacklog() : null));
         services.AddSecurity(options.Authentication, options.Authorization);
-        services.AddAdmission(options.Admission, options.Protections);
+        services.AddAdmission(options.Admission, options.HasGuards, options.HasTenants);
         return services.BuildServiceProvider();
     }
 }

@@ -36,7 +36,7 @@ public sealed class StorageParts : IDisposable
         BuiltIn = [.. ResourceTable.All.Where(apis.IsEnabled)];
         Served = new ServedResources(Caches, BuiltIn);
         Leases = new LeasePool(Client, time);
-        Space = options.Protections ? new StoreSpace(Client, Caches, time) : null;
+        Space = options.HasGuards ? new StoreSpace(Client, Caches, time) : null;
         var gated = new GatedFields(GateSettings.Read(options.FeatureGates));
         Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time)
         {
@@ -70,7 +70,7 @@ public sealed class StorageParts : IDisposable
 
     public LeasePool Leases { get; }
 
-    /// <summary>Null without protections.</summary>
+    /// <summary>Null with <c>--protections=false</c>.</summary>
     public StoreSpace? Space { get; }
 
     public FieldTracking Fields => Registry.Fields;

@@ -37,7 +37,7 @@ public static class WebServer
         builder.WebHost.UseKestrelForUntrustedClients()
             .ConfigureKestrel(kestrel => Configure(kestrel, options, time, logs.CreateLogger("http")));
         WebApplication app = builder.Build();
-        app.Run(options.Protections ? UntrustedClients.TakingTurns(pipeline.InvokeAsync) : pipeline.InvokeAsync);
+        app.Run(options.HasTenants ? UntrustedClients.TakingTurns(pipeline.InvokeAsync) : pipeline.InvokeAsync);
         await app.StartAsync(cancellationToken);
         return app;
     }
@@ -53,7 +53,7 @@ public static class WebServer
         limits.MinResponseDataRate = null; // BodySender has its own limit; logs and sessions have none
         // Kubernetes allows 1 MiB for the request line and the headers together.
         (limits.MaxRequestHeaderCount, limits.MaxRequestHeadersTotalSize, limits.MaxRequestLineSize) =
-            options.Protections ? (100, 64 * 1024, 32 * 1024) : (10_000, 1024 * 1024, 1024 * 1024);
+            options.HasTenants ? (100, 64 * 1024, 32 * 1024) : (10_000, 1024 * 1024, 1024 * 1024);
         limits.KeepAliveTimeout = TimeSpan.FromMinutes(5);
         limits.Http2.MaxStreamsPerConnection = StreamsPerConnection;
         limits.Http2.InitialConnectionWindowSize = OpenRequests.ConnectionWindow;
@@ -64,7 +64,7 @@ public static class WebServer
         kestrel.Listen(IPAddress.Parse(options.BindAddress), options.SecurePort, listen =>
         {
             listen.Protocols = HttpProtocols.Http1AndHttp2;
-            if (options.Protections)
+            if (options.HasGuards)
                 listen.Use(new ConnectionShares(ConnectionLimit.Connections).Limit);
             listen.Use(next => connection =>
             {
@@ -74,7 +74,7 @@ public static class WebServer
             listen.Use(CorkedOutput.Cork);
             listen.UseTls(certificate, authorities, ClientCertificates.Requested,
                 TlsSettings.Parse(options.TlsMinVersion, options.TlsCipherSuites));
-            if (options.Protections)
+            if (options.HasTenants)
                 listen.Use(kestrel.ApplicationServices.GetRequiredService<ConnectionTurns>().Pace);
             listen.Use(new GatheredOutput(time).Gather);
         });

@@ -29,7 +29,10 @@ internal static class CustomResourceDescriptors
         WebhookConverter? converter = null;
         if (spec.Conversion is { Strategy: ConversionRules.Webhook, Webhook: { ClientConfig: { } client } webhook })
             converter = new WebhookConverter(definition.Status!.AcceptedNames!.Kind, storedVersion, webhook.ConversionReviewVersions,
-                clients.For(client));
+                clients.For(client))
+            {
+                TakesTurns = clients.HasConversionTurns,
+            };
         var types = spec.Versions.Select(v => TypeOf(definition, v, schemaOf, source ?? ((_, read) => read())))
             .ToDictionary(t => t.ApiVersion, StringComparer.Ordinal);
         ResourceDescriptor[] unserved = [.. spec.Versions.Where(v => !v.Served).Select(v => Describe(v, []))];

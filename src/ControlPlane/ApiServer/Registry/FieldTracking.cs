@@ -18,7 +18,7 @@ public sealed class FieldTracking(TimeProvider time)
     /// <summary>Whether the writer may replace managedFields, or cause them to be dropped. A stolen node could otherwise fill an object up
     /// to its size limit, or choose which fields another manager's next apply removes.</summary>
     public static bool MayResetOwners(RequestContext c) =>
-        !c.IsStrict || (!NodeIdentity.IsNode(c.User) && c.User.Name != NodeIdentity.LocalProvisioner);
+        !c.HasGuards || (!NodeIdentity.IsNode(c.User) && c.User.Name != NodeIdentity.LocalProvisioner);
 
     /// <summary>The managedFields of an object that a write other than apply has made.</summary>
     /// <param name="old">Null on create.</param>
@@ -40,7 +40,7 @@ public sealed class FieldTracking(TimeProvider time)
             "" when !c.Resource.Strategy.SpecHasOwners => SpecAndStatus,
             "" or "scale" => c.Resource.Subresource("status") is null ? null : StatusOnly,
             // By repeating a label, the writer would become one of its owners, and others could no longer remove it with an apply.
-            "status" when c.IsApply && (c.Resource.StatusKeepsMetadata || (c.IsStrict && NodeIdentity.IsNode(c.User))) => SpecAndMetadata,
+            "status" when c.IsApply && (c.Resource.StatusKeepsMetadata || (c.HasGuards && NodeIdentity.IsNode(c.User))) => SpecAndMetadata,
             "status" => SpecOnly,
             _ => null,
         },

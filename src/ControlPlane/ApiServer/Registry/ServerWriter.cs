@@ -15,6 +15,9 @@ public sealed class ServerWriter(ObjectRegistry registry, IObjectReader reader, 
     /// <summary><see cref="RequestContext.IsStrict"/> for writes that no request has caused.</summary>
     public bool IsStrict { get; init; } = true;
 
+    /// <summary><see cref="RequestContext.HasGuards"/> for writes that no request has caused.</summary>
+    public bool HasGuards { get; init; } = true;
+
     public async ValueTask<ApiObject> CreateAsync(RequestContext? cause, ResourceDescriptor resource, ApiObject obj,
         CancellationToken cancellationToken)
     {
@@ -78,6 +81,7 @@ public sealed class ServerWriter(ObjectRegistry registry, IObjectReader reader, 
                 Name = name,
                 DryRun = cause?.DryRun ?? false,
                 IsStrict = cause?.IsStrict ?? IsStrict,
+                HasGuards = HasGuards,
                 FieldManager = Manager,
                 Time = time,
                 Objects = reader,

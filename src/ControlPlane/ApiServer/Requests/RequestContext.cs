@@ -22,6 +22,7 @@ public sealed class RequestContext
         (DryRun, FieldManager, UserAgent, Time, Objects, Writer) = (from.DryRun, from.FieldManager, from.UserAgent, from.Time,
             from.Objects, from.Writer);
         (Services, Cancellation, IsApply, IsStrict) = (from.Services, from.Cancellation, from.IsApply, from.IsStrict);
+        HasGuards = from.HasGuards;
         (Features, Trace, _warnings) = (new(from.Features), from.Trace, from._warnings);
     }
 
@@ -73,8 +74,11 @@ public sealed class RequestContext
     /// <summary>Null if the request does not come from a client.</summary>
     internal RequestTrace? Trace { get; set; }
 
-    /// <summary>Whether the few rules apply that MiniKube adds within checks of Kubernetes. See <c>--protections</c>.</summary>
+    /// <summary>Whether the few rules apply that MiniKube adds within checks of Kubernetes. See <c>--multi-tenant</c>.</summary>
     public bool IsStrict { get; init; } = true;
+
+    /// <summary>Whether those of these rules apply that guard access in every cluster. See <c>--protections</c>.</summary>
+    public bool HasGuards { get; init; } = true;
 
     /// <summary>The namespace as admission first saw it. A new object is stored only while that namespace is active.</summary>
     public Namespace? AdmittedNamespace { get; set; }

@@ -30,6 +30,9 @@ public interface IVersionConverter
     /// <summary>The version in which objects are stored: <c>example.com/v1</c>.</summary>
     string StoredVersion { get; }
 
+    /// <summary>Whether the reads of a namespace take turns.</summary>
+    bool TakesTurns => true;
+
     /// <returns>All objects in the given version, in the same order.</returns>
     /// <exception cref="Machinery.Api.Errors.StatusException">500: the conversion failed.</exception>
     Task<IReadOnlyList<JsonObject>> ConvertAsync(IReadOnlyList<JsonObject> objects, string apiVersion, CancellationToken cancellationToken);

@@ -204,8 +204,9 @@ public static class VersionConversion
     {
         // An object that makes the webhook hang must not hold up the other namespaces of its batch.
         string ns = objects[batch[0]].Namespace;
-        using IDisposable turn = await ConversionTurns.EnterAsync(resource, batch.All(i => objects[i].Namespace == ns) ? ns : "",
-            isSmall: objects is [{ Json.Length: <= SmallBytes }], cancellationToken);
+        using IDisposable? turn = !converter.TakesTurns ? null
+            : await ConversionTurns.EnterAsync(resource, batch.All(i => objects[i].Namespace == ns) ? ns : "",
+                isSmall: objects is [{ Json.Length: <= SmallBytes }], cancellationToken);
         foreach (int i in batch.ToArray())
             if (!objects.IsFull && await TakeConvertedAsync(objects, i, outdated))
                 batch.Remove(i);

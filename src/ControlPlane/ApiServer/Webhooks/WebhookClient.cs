@@ -29,6 +29,9 @@ public sealed class WebhookClients(
 
     public IPodNetwork? Network { get; init; }
 
+    /// <summary>Whether the reads of a namespace take turns at a conversion webhook.</summary>
+    public bool HasConversionTurns { get; init; } = true;
+
     /// <summary>Counts the calls by code, method and host.</summary>
     internal Counter? Calls { get; init; }
 

@@ -13,6 +13,7 @@ internal sealed class ContentLimits : IContentLimits
 
     private static readonly Limit Listed = new("namespace-deletion-list", MetadataBudget.DefaultLimit, "bytes")
     {
+        IsForTenants = true,
         Rule = "The metadata that the namespace controller reads of one resource in one pass: about 80,000 objects. The rest is deleted "
             + "with them, or in a later pass.",
         InKubernetes = "No limit.",
@@ -20,12 +21,14 @@ internal sealed class ContentLimits : IContentLimits
 
     private static readonly Limit Names = new("namespace-deletion-names", MostNames, "objects")
     {
+        IsForTenants = true,
         Rule = "The objects of a resource without `deletecollection` that the namespace controller deletes in one pass. The others follow.",
         InKubernetes = "No limit.",
     };
 
     private static readonly Limit Finalizers = new("namespace-deletion-finalizers", MostFinalizers, "finalizers")
     {
+        IsForTenants = true,
         Rule = "The different finalizers that the conditions of a terminating namespace list. Further ones are left out.",
         InKubernetes = "No limit.",
     };

@@ -25,6 +25,9 @@ public sealed record SchedulerOptions
     [Flag("leader-elect-resource-name", "The name of the Lease for leader election.")]
     public string LeaseName { get; init; } = "kube-scheduler";
 
+    [Flag("multi-tenant", "Let namespaces take turns, so that the pods of one tenant cannot hold up those of the others.")]
+    public bool MultiTenant { get; init; }
+
     [FlagGroup]
     public LeaderElectionFlags LeaderElection { get; init; } = new();
 

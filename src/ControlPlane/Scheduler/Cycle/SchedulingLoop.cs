@@ -9,7 +9,7 @@ namespace MiniKube.ControlPlane.Scheduler.Cycle;
 /// <summary>Takes pods from the queue one by one, finds a node for each, and binds it while the next one is being scheduled.</summary>
 public sealed class SchedulingLoop
 {
-    private const int MaxBindings = 2 * SchedulingQueue.SharedBindings;
+    private static readonly int MaxBindings = (int)SchedulerLimits.Bindings.Max;
     private readonly SchedulingParts _parts;
     private readonly NodeSearch _search;
     private readonly BindingCycle _binding;
@@ -35,6 +35,7 @@ public sealed class SchedulingLoop
             while (true)
             {
                 var pod = await _parts.Queue.PopAsync(cancellationToken);
+                if (slots.CurrentCount == 0) SchedulerLimits.Bindings.Touched();
                 await ScheduleAsync(pod, slots, cancellationToken);
             }
         }

@@ -3,9 +3,9 @@ using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.Scheduler.Queue;
 
-/// <summary>The pods that are ready to be scheduled. Among pods of the same priority, the namespace that has used the least of the
-/// scheduler's time goes first, because an attempt for a pod with large selectors can take as long as a thousand others.</summary>
-internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time)
+/// <summary>The pods that are ready to be scheduled. With tenants, among pods of the same priority, the namespace that has used the least
+/// of the scheduler's time goes first, because an attempt for a pod with large selectors can take as long as a thousand others.</summary>
+internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time, bool hasTenants)
 {
     /// <summary>The limit for the time after <see cref="Charge"/>. A slow API server must not count against a namespace.</summary>
     private static readonly TimeSpan MaxCharge = TimeSpan.FromSeconds(1);
@@ -18,20 +18,20 @@ internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time)
 
     public void Add(QueuedPod pod)
     {
-        if (!_shares.TryGetValue(pod.Pod.Namespace, out var share)) _shares[pod.Pod.Namespace] = share = new Share(order);
+        if (!_shares.TryGetValue(ShareOf(pod), out var share)) _shares[ShareOf(pod)] = share = new Share(order);
         share.Pods.Add(pod);
     }
 
     public bool Remove(QueuedPod pod)
     {
-        if (!_shares.TryGetValue(pod.Pod.Namespace, out var share) || !share.Pods.Remove(pod)) return false;
-        if (IsUnused(share)) _shares.Remove(pod.Pod.Namespace);
+        if (!_shares.TryGetValue(ShareOf(pod), out var share) || !share.Pods.Remove(pod)) return false;
+        if (IsUnused(share)) _shares.Remove(ShareOf(pod));
         return true;
     }
 
     public void BindingStarted(string ns)
     {
-        _allBindings++;
+        if (++_allBindings == SchedulingQueue.SharedBindings && hasTenants) SchedulerLimits.Turns.Touched();
         _bindings[ns] = _bindings.GetValueOrDefault(ns) + 1;
     }
 
@@ -68,7 +68,9 @@ internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time)
         return _current?.Pods.Min;
     }
 
-    private bool MayBind(string ns) => _allBindings < SchedulingQueue.SharedBindings || !_bindings.ContainsKey(ns);
+    private string ShareOf(QueuedPod pod) => hasTenants ? pod.Pod.Namespace : "";
+
+    private bool MayBind(string ns) => !hasTenants || _allBindings < SchedulingQueue.SharedBindings || !_bindings.ContainsKey(ns);
 
     private bool IsUnused(Share share) => share != _current && share.Pods.Count == 0 && share.Lead == TimeSpan.Zero;
 

@@ -9,4 +9,7 @@ public sealed record QueueOptions
 
     /// <summary>After this time a rejected pod is retried even if no event suggests it.</summary>
     public TimeSpan MaxUnschedulable { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>Whether namespaces take turns.</summary>
+    public bool MultiTenant { get; init; }
 }

@@ -29,7 +29,7 @@ public sealed partial class SchedulingQueue : IDisposable
     public SchedulingQueue(IQueueSortPlugin order, Func<PodInfo, Profile?> profileOf, QueueOptions options, TimeProvider time)
     {
         (_profileOf, _options, _time) = (profileOf, options, time);
-        _active = new ActivePods(new QueueOrder(order), time);
+        _active = new ActivePods(new QueueOrder(order), time, options.MultiTenant);
         Nominated = new NominatedPods(pod => Note(new ClusterChange(ClusterEvent.PodDeleted, Pod: pod)));
         _timer = time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }

@@ -9,6 +9,7 @@ public static class ResponseLimits
     /// <summary>For <see cref="KubeClientOptions.MaxResponseBytes"/>.</summary>
     public static readonly Limit Bytes = new("controller-response-size", 16 * 1024 * 1024, "bytes")
     {
+        IsForTenants = true,
         Amount = "16 MiB, or 256 KiB for a scale",
         Rule = "A response other than a list or a watch, as a controller reads it. If it is larger, the controller asks again later.",
         InKubernetes = "No limit.",
@@ -17,6 +18,7 @@ public static class ResponseLimits
     /// <summary>For <see cref="KubeClientOptions.MaxResponseValues"/>.</summary>
     public static readonly Limit Values = new("controller-response-values", ApiLimits.ObjectValues, "values")
     {
+        IsForTenants = true,
         Rule = "The JSON values in such a response from `/apis/`: the metrics of about 7,000 pods. The controller asks again later.",
         InKubernetes = "No limit.",
     };

@@ -39,6 +39,9 @@ public sealed class AddonInstaller(KubeClient client, ProgramImage image, string
     /// <inheritdoc cref="ClusterSpec.Disabled"/>
     internal IReadOnlyList<string> Disabled { get; init; } = [];
 
+    /// <inheritdoc cref="ClusterSpec.MultiTenant"/>
+    internal bool MultiTenant { get; init; }
+
     /// <summary>The networks from which our load balancers have got their addresses.</summary>
     internal IReadOnlyList<string> LoadBalancerPool { get; init; } = [];
 
@@ -49,7 +52,8 @@ public sealed class AddonInstaller(KubeClient client, ProgramImage image, string
     internal IEnumerable<string> NotOurs => _notOurs.Union(Disabled);
 
     private ILookup<string, JsonObject> Manifests => field ??= Names
-        .SelectMany(name => Adapt(AddonManifest.Read(name, image, volumes, ClusterDns, HasLoadBalancers)), (name, item) => (name, item))
+        .SelectMany(name => Adapt(AddonManifest.Read(name, image, volumes, ClusterDns, HasLoadBalancers, MultiTenant)),
+            (name, item) => (name, item))
         .ToLookup(m => m.name, m => m.item);
 
     private IEnumerable<JsonObject> OwnManifests => Names.Except(NotOurs).SelectMany(name => Manifests[name]);

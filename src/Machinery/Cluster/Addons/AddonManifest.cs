@@ -11,9 +11,10 @@ internal static class AddonManifest
 
     /// <summary>The objects of a manifest, in order. In its text, <c>$(IMAGE)</c> stands for the image of the add-ons,
     /// <c>$(DOTNET_ROOT)</c> for the folder of .NET or of the native executable, <c>$(VOLUMES_DIR)</c> for that of the volumes,
-    /// <c>$(CLUSTER_DNS)</c> for the address of the DNS server, and <c>$(EXPOSURE)</c> for how clients reach the gateway.</summary>
+    /// <c>$(CLUSTER_DNS)</c> for the address of the DNS server, <c>$(EXPOSURE)</c> for how clients reach the gateway, and
+    /// <c>$(MULTI_TENANT)</c> for that setting.</summary>
     public static IReadOnlyList<JsonObject> Read(string name, ProgramImage image, string volumes,
-        string clusterDns = ClusterNetwork.ClusterDns, bool hasLoadBalancers = true)
+        string clusterDns = ClusterNetwork.ClusterDns, bool hasLoadBalancers = true, bool hasTenants = false)
     {
         using var stream = typeof(AddonManifest).Assembly.GetManifestResourceStream(name + ".yaml")
             ?? throw new ClusterException($"add-on {name} has no manifest");
@@ -23,6 +24,7 @@ internal static class AddonManifest
             .Replace("$(DOTNET_ROOT)", JsonValue.Create(image.DotnetRoot).ToJsonString(), StringComparison.Ordinal)
             .Replace("$(CLUSTER_DNS)", clusterDns, StringComparison.Ordinal)
             .Replace("$(EXPOSURE)", hasLoadBalancers ? "LoadBalancer" : "HostPort", StringComparison.Ordinal)
+            .Replace("$(MULTI_TENANT)", hasTenants ? "true" : "false", StringComparison.Ordinal)
             .Replace("$(VOLUMES_DIR)", volumes, StringComparison.Ordinal);
         return [.. YamlDocuments.Parse(text).Cast<JsonObject>()];
     }

@@ -37,6 +37,7 @@ internal static class MachineAddons
             TimeLimit = cluster.Timeout,
             Names = ["machines", .. AddonManifest.Names],
             Disabled = spec.Disabled ?? [],
+            MultiTenant = spec.MultiTenant,
             LoadBalancerPool = spec.Machine.LoadBalancerPool,
             Notify = progress.WarnOnce,
             Adapt = objects => objects.Select(Adapt),

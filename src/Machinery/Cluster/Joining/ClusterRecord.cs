@@ -27,18 +27,26 @@ public sealed record ClusterSettings(string Version, string StateFolder, string 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LoadBalancersOnNodes { get; init; }
 
+    /// <inheritdoc cref="ClusterSpec.MultiTenant"/>
+    public bool MultiTenant { get; init; }
+
     public static ClusterSettings Of(ClusterSpec spec, ClusterPaths paths) => new(spec.Machine!.Version, paths.Root, spec.PodCidr,
         spec.ServiceCidr, spec.ProxyMode, spec.Machine.PodNetwork, spec.Machine.LoadBalancerPool, spec.Machine.TlsSans,
         spec.RegistryMirrors, spec.Machine.Backups)
     {
         ApiAddress = spec.Machine.ApiAddress,
         Disabled = spec.Disabled,
+        MultiTenant = spec.MultiTenant,
         LoadBalancersOnNodes = spec.Machine.LoadBalancersOnNodes,
     };
 
     /// <exception cref="JsonException">The text is not one of <see cref="ToJson"/>.</exception>
-    public static ClusterSettings Parse(string json) =>
-        JsonSerializer.Deserialize(json, JoiningJson.Default.ClusterSettings) ?? throw new JsonException("it has no settings");
+    public static ClusterSettings Parse(string json)
+    {
+        var settings = JsonSerializer.Deserialize(json, JoiningJson.Default.ClusterSettings)
+            ?? throw new JsonException("it has no settings");
+        return Tenancy.IsUnstated(json) ? settings with { MultiTenant = true } : settings;
+    }
 
     public string ToJson() => JsonSerializer.Serialize(this, JoiningJson.Default.ClusterSettings);
 
@@ -50,6 +58,7 @@ public sealed record ClusterSettings(string Version, string StateFolder, string 
         ProxyMode = ProxyMode,
         RegistryMirrors = RegistryMirrors,
         Disabled = Disabled,
+        MultiTenant = MultiTenant,
     }).On(spec.Machine! with
     {
         PodNetwork = PodNetwork,

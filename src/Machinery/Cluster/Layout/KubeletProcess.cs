@@ -23,6 +23,7 @@ public static class KubeletProcess
         var node = spec.NodeName(n);
         var name = $"kubelet-{node}";
         var folders = new NodeFolders(n, paths);
+        string[] verifiedPulls = spec.MultiTenant ? [$"--registry-config-dir={ContainerdProcess.RegistryFolder(n, paths)}"] : [];
         return new ProcessSpec
         {
             Name = name,
@@ -40,7 +41,8 @@ public static class KubeletProcess
                 $"--hostname-override={node}",
                 $"--node-ip={string.Join(',', spec.NodeIps(n))}",
                 $"--container-runtime-endpoint=unix://{paths.ContainerdSocket(n)}",
-                $"--registry-config-dir={ContainerdProcess.RegistryFolder(n, paths)}",
+                .. verifiedPulls,
+                "--repair-images=true",
                 $"--cni-conf-file={ContainerdProcess.CniConfigFile(n, paths)}",
                 $"--cni-bin-dir={folders.CniPrograms}",
                 $"--root-dir={folders.Kubelet}",

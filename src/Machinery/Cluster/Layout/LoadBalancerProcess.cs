@@ -49,16 +49,7 @@ public static class LoadBalancerProcess
 
         frontend kubernetes
         {string.Join('\n', addresses.Select(address => $"  bind {address}"))}
-          stick-table type ip size 100k expire 1m store conn_cur
-          # Pods come from the address of their node, which gives them low ports. They must not use up its own connections.
-          tcp-request connection track-sc0 src table pods if {"{ src_port lt 32768 }"}
-          tcp-request connection track-sc0 src
-          acl greedy sc0_conn_cur gt {ProcessLimits.ConnectionsOfAddress.Max}
-          tcp-request connection reject if greedy
           default_backend apiservers
-
-        backend pods
-          stick-table type ip size 100k expire 1m store conn_cur
 
         {(servers is [var only] ? OnlyBackend(only) : Backends(servers))}
 

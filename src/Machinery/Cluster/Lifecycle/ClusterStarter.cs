@@ -140,6 +140,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         HasLoadBalancers = _spec.CloudControllerManagers > 0 && !_spec.IsDisabled(OptionalParts.LoadBalancer),
         TimeLimit = cluster.Timeout,
         Disabled = _spec.Disabled ?? [],
+        MultiTenant = _spec.MultiTenant,
         LoadBalancerPool = [_spec.Network.LoadBalancerCidr],
         Notify = progress.WarnOnce,
     };
@@ -173,6 +174,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     private Task StopOutdatedAsync(ClusterSpec saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
         .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode)
             || Layout.Component.Differs(p.Spec.Kind, saved, _spec)
+            || (ClusterLayout.HasTenancy(p.Spec.Kind) && saved.MultiTenant != _spec.MultiTenant)
             || (p.Spec.Kind is ProcessKind.Proxy or ProcessKind.CloudControllerManager
                 && Array.Exists([OptionalParts.Proxy, OptionalParts.LoadBalancer], p => saved.IsDisabled(p) != _spec.IsDisabled(p)))
             || (p.Spec.Kind == ProcessKind.Kubelet
@@ -261,6 +263,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         IReadOnlyList<string> missing = [.. await applied.ConfigureAwait(false),
             .. lockedOut.Select(n => $"not waiting for their pods, because {n} is locked out but not deleted")];
         var own = Addon.All.Select(a => a.Name).Except(installer.NotOurs).ToList();
+        if (_spec.MultiTenant) progress.Line("✓", "multi-tenant", "the limits for tenants are on");
         if (_spec.Disabled is { } disabled) progress.Line("✓", "disabled", string.Join(", ", disabled));
         if (_spec.IsDisabled(OptionalParts.Proxy)) progress.WarnOnce("add-ons", AddonReadiness.WithoutProxy);
         else if (missing.Count == 0 && own.Count > 0)

@@ -11,13 +11,6 @@ internal static class ProcessLimits
         InKubernetes = "The load balancer is not a part of Kubernetes.",
     };
 
-    public static readonly Limit ConnectionsOfAddress = new("load-balancer-connections-per-address", 1000, "connections")
-    {
-        Rule = "The connections of one address to that load balancer. Pods that share the address (source ports below 32768) can "
-            + "have as many. Further ones are refused.",
-        InKubernetes = "The load balancer is not a part of Kubernetes.",
-    };
-
     public static readonly Limit Log = new("process-log-size", 64 * 1024 * 1024, "bytes")
     {
         Rule = "The log of a process that `mk up` starts, checked every 10 seconds. Above that, it is emptied, and the last 8 MiB "

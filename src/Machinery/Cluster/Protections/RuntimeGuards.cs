@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Limits;
@@ -12,12 +11,6 @@ namespace MiniKube.Machinery.Cluster.Protections;
 /// </summary>
 internal static partial class RuntimeGuards
 {
-    public static readonly Limit Terminals = new("terminals-per-container", 1024, "terminals")
-    {
-        Rule = "The terminals of a container with crun or runc on the nodes of `mk up`. Further ones cannot be opened.",
-        InKubernetes = "One container can take all 3,072 of a machine.",
-    };
-
     public static readonly Limit MountTable = new("mount-table-per-container", 8_000_000, "bytes")
     {
         Amount = "8 MB, and 32 KiB per line",
@@ -30,7 +23,8 @@ internal static partial class RuntimeGuards
 
     /// <summary>crun up to 1.14.2 refuses the versions 1.2 and 1.3 of the OCI specification, which containerd 2 writes. These only add
     /// optional fields, and newer versions of crun ignore the number.</summary>
-    private const string OlderVersion = """-e 's/^{"ociVersion":"1\.[2-9][^"]*"/{"ociVersion":"1.0.2"/'""";
+    private const string OlderVersion =
+        """sed -i 's/^{"ociVersion":"1\.[2-9][^"]*"/{"ociVersion":"1.0.2"/' "$bundle/config.json" """;
 
     public static void Write(int n, ClusterPaths paths)
     {
@@ -58,7 +52,6 @@ internal static partial class RuntimeGuards
             ["@COPIES@"] = RuntimeCopies.Folder(paths),
             ["@MK@"] = ProgramForm.Current.Provide(paths.Binary("mk")),
             ["@COMMAND@"] = Command,
-            ["@TERMINALS@"] = Terminals.Max.ToString(CultureInfo.InvariantCulture),
             ["@OLDER_VERSION@"] = runtime == Crun ? OlderVersion : "",
             ["@ARRANGEMENT@"] = Arrangement(runtime),
         };

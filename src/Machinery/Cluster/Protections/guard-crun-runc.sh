@@ -31,8 +31,7 @@ for last; do
 done
 [ -n "$bundle" ] || exec @RUNTIME@ "$@"
 [ ! -L "$bundle/rootfs/dev" ] || refuse "/dev must not be a symbolic link in the image"
-sed -i -e 's/"type":"devpts","source":"devpts","options":\[/&"max=@TERMINALS@",/' \
-  @OLDER_VERSION@ "$bundle/config.json" || refuse "could not limit the terminals of the container"
+@OLDER_VERSION@
 @ARRANGEMENT@
 lock --exclusive
 @RUNTIME@ "$@" && flock --unlock 9 || exit

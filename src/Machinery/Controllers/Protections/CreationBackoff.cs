@@ -15,6 +15,7 @@ internal sealed class CreationBackoff(TimeProvider time, TimeSpan? longest = nul
 {
     private static readonly Limit Delay = new("creation-backoff", 24 * 60 * 60, "seconds")
     {
+        IsForTenants = true,
         Amount = "a wait from 1 second, doubling up to a day",
         Rule = "If admission or binding changes new pods, ReplicaSets or EndpointSlices so that their owner loses them, the owner gets "
             + "a warning and waits before it creates more. A change of its spec ends the wait. A DaemonSet waits only for the affected "

@@ -14,6 +14,7 @@ public sealed class ProtectivePolicy : IControllerPolicy
 
     private static readonly Limit Reconciles = new("reconciles-per-object", 10, "per second")
     {
+        IsForTenants = true,
         Amount = "100 at once, and then 10 per second",
         Rule = "How often a controller handles one object, for example while a webhook keeps undoing its writes. Changes that arrive "
             + "during the wait are handled together, so a busy object is delayed by at most 100 ms.",

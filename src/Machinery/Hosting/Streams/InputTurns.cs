@@ -13,10 +13,11 @@ public sealed class InputTurns(KeyedConcurrency turns)
 {
     public static readonly Limit Threads = new("input-threads-per-tenant", Math.Max(1, Environment.ProcessorCount / 4), "threads")
     {
+        IsForTenants = true,
         Amount = "one thread for every four CPUs, but at least one",
         Rule = "The threads that handle the input of sessions and other upgraded connections: in a kubelet for one namespace, in an "
-            + "API server for one user. An API server has as many for the responses of each aggregated server, and of pods or "
-            + "kubelets for each user. Further input waits.",
+            + "API server for one user. An API server has as many for each user's responses from pods or "
+            + "kubelets. Further input waits.",
         InKubernetes = "No limit.",
     };
 

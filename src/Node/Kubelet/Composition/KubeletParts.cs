@@ -39,7 +39,7 @@ public sealed class KubeletParts : IAsyncDisposable
         RuntimeMetrics = new RuntimeMetrics(Metrics, time);
         Runtime = new CriRuntime(Channel, time, RuntimeMetrics);
         var pids = ReadPidLimits(settings);
-        Pids = pids with { OnePod = settings.PodMaxPids ?? pids.OnePod };
+        Pids = pids with { OnePod = settings.PodMaxPids ?? (settings.MultiTenant ? pids.OnePod : pids.OneNamespace) };
         IPodCgroups cgroups = settings.CgroupDriver == CgroupDriver.Systemd
             ? new SystemdPodCgroups(CgroupFiles, new SystemdSlices(), Log)
             : CgroupFiles;

@@ -72,7 +72,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("eviction", loops.Eviction().RunAsync)
             .AddTask("machine", loops.RunMachineAsync)
             .AddTask("certificates", certificates.RunAsync)
-            .Add("log limits", loops.LogLimits().RunAsync)
+            .AddTask("log limits", loops.LimitLogsAsync)
             .Add("kernel limits", _pods.KernelLimits.RunAsync)
             .Add("process limits", loops.ProcessLimits().RunAsync)
             .Add("server", loops.Server(certificates).RunAsync)

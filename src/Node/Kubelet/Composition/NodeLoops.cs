@@ -74,12 +74,17 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
         new PodUsageReader(parts.Runtime, parts.Cgroups, Settings.CgroupRoot, parts.Paths, parts.Log, parts.Snapshots.WritableLayerAsync,
             new BackgroundWalks<PodUsage>(parts.Time, parts.Log)),
         pods.Agent.Measure, cancellationToken => pods.UnusedImages.RunOnceAsync(HasFullDisk, cancellationToken), parts.Time, parts.Log,
-        new OverfullVolumes(pods.Manager, pods.Volumes, new StorageObjects(parts.Client), parts.Time, parts.Log));
+        !Settings.MultiTenant ? null
+            : new OverfullVolumes(pods.Manager, pods.Volumes, new StorageObjects(parts.Client), parts.Time, parts.Log));
 
-    public OverfullLogs LogLimits() => new(pods.Manager, parts.Paths, parts.Time);
+    public Task LimitLogsAsync(CancellationToken cancellationToken) =>
+        Settings.MultiTenant ? new OverfullLogs(pods.Manager, parts.Paths, parts.Time).RunAsync(cancellationToken) : Task.CompletedTask;
 
     public NamespacePids ProcessLimits() =>
-        new(pods.Manager.List, parts.Cgroups, Settings.CgroupRoot, parts.Pids, parts.Events, parts.Time);
+        new(pods.Manager.List, parts.Cgroups, Settings.CgroupRoot, parts.Pids, parts.Events, parts.Time)
+        {
+            MultiTenant = Settings.MultiTenant,
+        };
 
     public ClaimMetrics ClaimStats()
     {
@@ -90,8 +95,9 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
 
     public KubeletServer Server(NodeCertificates certificates)
     {
-        var limits = new ServerLimits(new InputTurns());
-        var lookup = new ContainerLookup(pods.Manager, new LookupTurns(new RuntimeLookup(parts.Runtime)), limits.ForwardedConnections);
+        var limits = new ServerLimits(new InputTurns()) { MultiTenant = Settings.MultiTenant };
+        IRuntimeLookup runtime = new RuntimeLookup(parts.Runtime);
+        var lookup = new ContainerLookup(pods.Manager, Settings.MultiTenant ? new LookupTurns(runtime) : runtime, limits);
         var endpoints = new KubeletEndpoints(
             pods.Manager, parts.Health, parts.Metrics,
             new ContainerLogs(lookup, parts.Runtime, new LogReader(new KeyedLocks(), parts.Time), parts.Time),

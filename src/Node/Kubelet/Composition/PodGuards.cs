@@ -30,6 +30,8 @@ public sealed record GuardServices
 
     public required IEventRecorder Events { get; init; }
 
+    public bool MultiTenant { get; init; } = true;
+
     public required TimeProvider Time { get; init; }
 
     public required ILogger Log { get; init; }
@@ -39,6 +41,9 @@ public sealed record GuardServices
 public static class PodGuards
 {
     public static IReadOnlyList<IPodGuard> All(GuardServices services) =>
+        services.MultiTenant ? ForTenants(services) : [services.KernelLimits, services.Disks];
+
+    private static IReadOnlyList<IPodGuard> ForTenants(GuardServices services) =>
     [
         new LeftoverMemory(services.Cgroups, services.CgroupRoot),
         new ImageCheck(services.ImageContents, services.Paths),

@@ -1,10 +1,9 @@
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Devices;
-using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Images;
-using MiniKube.Node.Kubelet.Images.Credentials;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Probes;
@@ -12,7 +11,6 @@ using MiniKube.Node.Kubelet.Protections.Commands;
 using MiniKube.Node.Kubelet.Protections.ImageChecks;
 using MiniKube.Node.Kubelet.Protections.NamespaceBudgets;
 using MiniKube.Node.Kubelet.Protections.Turns;
-using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 using MiniKube.Node.Kubelet.Recovery;
 using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Resources;
@@ -45,11 +43,11 @@ internal sealed class PodParts : IAsyncDisposable
     {
         _parts = parts;
         _objects = new ReferencedObjects(parts.Client, ServerSeen, parts.Time, parts.Log, uids => Manager!.RefreshVolumes(uids),
-            parts.Events);
+            parts.Events, MultiTenant);
         _tokens = new TokenSource(parts.Client, ServerSeen, parts.Time);
         Checkpoint = new PodCheckpoint(parts.Paths, parts.Log);
-        Status = new StatusManager(parts.Client, StatusTurns.Order(parts.Time), parts.Time, parts.Log,
-            (pod, status) => Manager!.SaveStatus(pod, status));
+        var order = MultiTenant ? StatusTurns.Order(parts.Time) : new ArrivalOrder<(string Namespace, string Uid)>();
+        Status = new StatusManager(parts.Client, order, parts.Time, parts.Log, (pod, status) => Manager!.SaveStatus(pod, status));
         UnusedImages = new ImageCollector(parts.Runtime, parts.Runtime, CriRuntime.PauseImage, parts.Time, parts.Log)
         {
             MinimumAge = parts.Settings.Images.MinimumAge,
@@ -57,13 +55,13 @@ internal sealed class PodParts : IAsyncDisposable
                 .Select(volume => volume.Image?.Reference).OfType<string>(),
         };
         _cniRecords = new CniRecords(parts.Settings.CniConfFile, parts.Log);
-        _repair = parts.Settings.RegistryConfigDir is null ? null : new ImageRepair(parts.Channel, parts.Time, parts.Log);
+        _repair = parts.Settings.RepairsImages ? new ImageRepair(parts.Channel, parts.Time, parts.Log) : null;
         Recovery = new NodeRecovery(parts.Channel, _cniRecords, _repair, parts.Paths, parts.Time, parts.Log);
-        Images = NewImagePuller();
+        Images = ImagePullers.New(parts, _objects, _tokens, UnusedImages, _repair);
         KernelLimits = new KernelLimitEvents(parts.CgroupFiles, CgroupOf, parts.Paths, parts.Events, parts.Time);
         var guards = NewGuards();
         (Volumes, Expansion) = NewVolumeManager(guards);
-        SubPaths = new SubPathMonitor(parts.Paths, parts.Time, parts.Log);
+        SubPaths = new SubPathMonitor(parts.Paths, parts.Time, parts.Log) { MultiTenant = MultiTenant };
         Cni = new CniConfigFile(parts.Settings.CniConfFile);
         Dra = new DraParts(parts, uid => Manager!.Wake(uid));
         DevicePlugins = NewDevicePlugins();
@@ -116,6 +114,8 @@ internal sealed class PodParts : IAsyncDisposable
 
     public CsiDrivers Drivers { get; } = new();
 
+    private bool MultiTenant => _parts.Settings.MultiTenant;
+
     public async ValueTask DisposeAsync()
     {
         await _objects.DisposeAsync();
@@ -130,8 +130,6 @@ internal sealed class PodParts : IAsyncDisposable
 
     private WaitEvents Waits() => new(_parts.Events, _parts.Time);
 
-    private BackOff Doubling() => new(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(5), _parts.Time);
-
     private DevicePluginParts NewDevicePlugins() => new(_parts.Paths, _parts.Metrics, _parts.Logs, _parts.Time)
     {
         ListPods = () => Manager.List(),
@@ -140,33 +138,6 @@ internal sealed class PodParts : IAsyncDisposable
         WakeNode = () => Agent.Wake(),
     };
 
-    private ImagePuller NewImagePuller()
-    {
-        var access = new ImageAccess(_parts.Paths.ImageAccess);
-        IImagePulls pulls = _parts.Settings.RegistryConfigDir is { } folder
-            ? new RegistryPulls(_parts.Channel, access, folder, new ImageShares(_parts.Channel, UnusedImages, HasRoom), _parts.Time)
-            {
-                Repair = _repair!,
-            }
-            : new RuntimePulls(_parts.Runtime, access);
-        if (pulls is RegistryPulls) pulls = new MeasuredPulls(pulls, _parts.RuntimeMetrics);
-        var slots = new PullSlots { Waits = Waits() };
-        return new ImagePuller(_parts.Runtime, _objects, Doubling(), _parts.Events, _parts.Time, slots, access, pulls)
-        {
-            Keyrings = [new DockerConfigFiles(DockerConfigFiles.StandardFiles(_parts.Paths.Root), _parts.Log), NewCredentialProviders()],
-        };
-
-        bool HasRoom(DiskUsage reserve) => NodePressures.HasRoomForImages(_parts.Room.Read(), _parts.Settings.Thresholds, reserve);
-    }
-
-    private CredentialProviders NewCredentialProviders()
-    {
-        var accounts = new PodAccounts(_parts.Client.Resource<ServiceAccount>().GetAsync, _tokens);
-        var program = new ProviderProgram(_parts.Metrics, _parts.Time);
-        var providers = _parts.Settings.CredentialProviders.Select(c => new CredentialProvider(c, program, accounts, _parts.Time));
-        return new CredentialProviders([.. providers], _parts.Events, _parts.Log);
-    }
-
     private IReadOnlyList<IPodGuard> NewGuards()
     {
         var configs = new ConfigBudget(_parts.Node.MemoryBytes);
@@ -174,13 +145,18 @@ internal sealed class PodParts : IAsyncDisposable
         {
             Paths = _parts.Paths,
             ImageContents = _parts.Snapshots,
-            Disks = new(_parts.Paths, _parts.Events, _parts.Snapshots.WritableLayerAsync) { RemovedPods = () => Manager.ListRemoved() },
+            Disks = new(_parts.Paths, _parts.Events, _parts.Snapshots.WritableLayerAsync)
+            {
+                RemovedPods = () => Manager.ListRemoved(),
+                MultiTenant = MultiTenant,
+            },
             Configs = configs,
             KernelLimits = KernelLimits,
             Events = _parts.Events,
             Finished = new FinishedPods(configs.PerNamespace),
             Cgroups = _parts.Cgroups,
             CgroupRoot = _parts.Settings.CgroupRoot,
+            MultiTenant = MultiTenant,
             Time = _parts.Time,
             Log = _parts.Log,
         });
@@ -201,13 +177,15 @@ internal sealed class PodParts : IAsyncDisposable
             NodeName = _parts.Settings.NodeName,
             Thresholds = _parts.Settings.Thresholds,
             IsReportedInUse = volume => Agent.HasReported(volume),
+            MultiTenant = MultiTenant,
             Time = _parts.Time,
         });
         var records = new VolumeRecords(_parts.Paths, _parts.Log, () => Agent?.Wake());
         var metrics = new VolumeMetrics(_parts.Metrics, records, _parts.Time);
-        var turns = new VolumeTurns(new VolumeLifecycle(types, records, metrics), _parts.Time) { Waits = Waits() };
+        IVolumeLifecycle steps = new VolumeLifecycle(types, records, metrics);
+        if (MultiTenant) steps = new VolumeTurns(steps, _parts.Time) { Waits = Waits() };
         var expander = new NodeExpander(storage, _parts.Events, metrics, _parts.Settings.NodeName, _parts.Time);
-        var lifecycle = new ExpandingLifecycle(turns, records, expander, _parts.Time, _parts.Log);
+        var lifecycle = new ExpandingLifecycle(steps, records, expander, _parts.Time, _parts.Log);
         var claims = new ClaimResolver(storage, () => Agent?.Node);
         return (new VolumeManager(lifecycle, claims, records, guards, _parts.Paths, _parts.Time), lifecycle);
     }
@@ -216,11 +194,13 @@ internal sealed class PodParts : IAsyncDisposable
     {
         var (runtime, events, time) = (_parts.Runtime, _parts.Events, _parts.Time);
         var (probes, ids, links) = (new ProbeResults(), new RuntimeIdIndex(), new ContainerLogLinks(runtime, _parts.Paths, _parts.Log));
-        var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), time) { Waits = Waits() };
+        var starts = MultiTenant ? new StartQueue(Math.Max(2, Environment.ProcessorCount), time) { Waits = Waits() } : null;
+        ISubPathMounter subPaths = starts is null ? SubPaths : new QueuedSubPaths(SubPaths, starts);
         var cniFolder = Path.GetDirectoryName(_parts.Settings.CniConfFile) ?? StandardPaths.CniConfiguration;
         var labeled = new UnappliedLabels(new PodRuntime(runtime), runtime.ConfigurationAsync, events);
         var shaped = new BandwidthLimits(labeled, cniFolder, events);
-        IPodRuntime podRuntime = new QueuedRuntime(new FixedImageNames(shaped, _parts.Channel, time), starts);
+        IPodRuntime podRuntime = new FixedImageNames(shaped, _parts.Channel, time);
+        if (starts is not null) podRuntime = new QueuedRuntime(podRuntime, starts);
         if (_repair is not null) podRuntime = new CheckedSandboxes(podRuntime, runtime, _repair);
         var probers = NewProbers(starts);
         var hooks = new HookRunner(probers, time);
@@ -237,7 +217,7 @@ internal sealed class PodParts : IAsyncDisposable
             },
             Volumes = Volumes,
             Devices = new PodDevices([Dra.Claims, DevicePlugins.Source], token => CdiSupport.RequireAsync(runtime, token)),
-            Starter = new ContainerStarter(Images, new QueuedSubPaths(SubPaths, starts), NewConfigGenerator(guards), podRuntime,
+            Starter = new ContainerStarter(Images, subPaths, NewConfigGenerator(guards), podRuntime,
                 new PostStartHooks(hooks, probes, killer, events), guards, ids, links, events),
             LogLinks = links,
             Handlers = new RuntimeHandlers(new StorageObjects(_parts.Client)),
@@ -247,7 +227,7 @@ internal sealed class PodParts : IAsyncDisposable
             Prober = probers,
             Probes = probes,
             Metrics = new PodMetrics(_parts.Metrics),
-            CrashBackOff = Doubling(),
+            CrashBackOff = new BackOff(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(5), time),
             Status = Status,
             Events = events,
             Node = _parts.Node,
@@ -263,7 +243,7 @@ internal sealed class PodParts : IAsyncDisposable
         };
     }
 
-    private Probers NewProbers(StartQueue starts)
+    private Probers NewProbers(StartQueue? starts)
     {
         var commands = new ContainerdCommands(_parts.Channel, _parts.Runtime, starts, _parts.Paths.PodInMemory, _parts.Time);
         return new Probers(_http, new TcpProber(), new ExecProber(commands), new GrpcProber(_parts.Time));

@@ -42,6 +42,8 @@ public sealed record VolumeServices
 
     public EvictionThresholds Thresholds { get; init; } = EvictionThresholds.None;
 
+    public bool MultiTenant { get; init; } = true;
+
     public required TimeProvider Time { get; init; }
 }
 
@@ -53,13 +55,16 @@ public static class VolumeTypes
         new EmptyDirType(services.Paths),
         new HostPathType(services.Paths.Standard),
         new ShownInPodFolder(new DiskType(services.Paths), services.Paths),
-        new ShownInPodFolder(new LocalType(folder => NodePressures.IsScarceAt(folder, services.Thresholds)), services.Paths),
+        new ShownInPodFolder(Local(services), services.Paths),
         new ShownInPodFolder(new LoopType(services.Paths), services.Paths),
         new ProjectedType(services.Paths, new ProjectedSources(services.Objects, services.Tokens), new AtomicWriter(services.Time),
-            new ProjectedMemory(services.Paths)),
+            new ProjectedMemory(services.Paths) { MultiTenant = services.MultiTenant }),
         new CsiType(services.Drivers, new CsiAttachments(services.Storage, services.NodeName, services.IsReportedInUse, services.Time),
             services.Storage, services.Tokens, services.Paths),
         new NfsType(services.Paths, services.MountNfs, services.Time),
         new ImageType(services.Images, services.ImageContents, services.Paths),
     ];
+
+    private static LocalType Local(VolumeServices services) => !services.MultiTenant ? new(isScarce: _ => false)
+        : new(folder => NodePressures.IsScarceAt(folder, services.Thresholds)) { Refuse = OverfullVolumes.Size.Refuse };
 }

@@ -42,9 +42,18 @@ public sealed record KubeletOptions
     [Flag("container-runtime-endpoint", "The endpoint of the container runtime: a Unix socket.")]
     public string? RuntimeEndpoint { get; init; }
 
+    [Flag("multi-tenant",
+        "Apply the limits that keep tenants apart: each namespace gets only a share of the node's memory, disk, processes and time.")]
+    public bool MultiTenant { get; init; }
+
     [Flag("registry-config-dir",
-        "containerd's certs.d directory. If set, the kubelet downloads and verifies images itself. Requires containerd with overlayfs.")]
+        "containerd's certs.d directory. If set, the kubelet downloads and verifies images itself, so that tenants cannot use each "
+        + "other's layers. It implies --repair-images.")]
     public string? RegistryConfigDir { get; init; }
+
+    [Flag("repair-images",
+        "Check images before their first use, and repair what a power cut has damaged. Requires containerd with overlayfs.")]
+    public bool RepairImages { get; init; }
 
     [Flag("cni-conf-file", "The file that containerd generates from its conf_template. If set, the kubelet updates the pod CIDRs in it.")]
     public string? CniConfFile { get; init; }

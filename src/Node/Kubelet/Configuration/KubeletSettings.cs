@@ -28,6 +28,11 @@ public sealed record KubeletSettings
     /// <summary>Null if the runtime pulls images.</summary>
     public string? RegistryConfigDir { get; init; }
 
+    public bool RepairsImages { get => field || RegistryConfigDir is not null; init; }
+
+    /// <summary>Whether the limits apply that ration the node between namespaces.</summary>
+    public bool MultiTenant { get; init; }
+
     internal IReadOnlyList<ProviderConfig> CredentialProviders { get; init; } = [];
 
     public string? CniConfFile { get; init; }
@@ -157,6 +162,8 @@ public sealed record KubeletSettings
             RootDir = root,
             RuntimeEndpoint = flags.RuntimeEndpoint ?? "unix:///run/containerd/containerd.sock",
             RegistryConfigDir = flags.RegistryConfigDir is "" ? null : flags.RegistryConfigDir,
+            RepairsImages = flags.RepairImages,
+            MultiTenant = flags.MultiTenant,
             CredentialProviders = flags.CredentialProviders.Load(),
             CniConfFile = flags.CniConfFile,
             CniBinDir = flags.CniBinDir,

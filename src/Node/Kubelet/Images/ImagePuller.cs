@@ -23,7 +23,7 @@ public sealed class StartException(string reason, string message, TimeSpan? retr
 
 /// <summary>Sees to it that a container's image is on the node, by its pull policy, with back-off between failures.</summary>
 public sealed class ImagePuller(
-    IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, IPullSlots slots,
+    IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, IPullSlots? slots,
     ImageAccess access, IImagePulls pulls)
 {
     private sealed record Failure(DateTimeOffset At, string Message);
@@ -32,6 +32,9 @@ public sealed class ImagePuller(
 
     /// <summary>The node's own credentials, in the order in which they are tried.</summary>
     internal IReadOnlyList<INodeKeyring> Keyrings { get; init; } = [];
+
+    /// <summary>Whether the pull secrets of a pod are limited.</summary>
+    public bool MultiTenant { get; init; } = true;
 
     /// <exception cref="StartException">It is not there, and why.</exception>
     public async Task<PresentImage> EnsureAsync(Pod pod, Container container, Cri.PodSandboxConfig sandbox,
@@ -97,7 +100,7 @@ public sealed class ImagePuller(
         }
         events.Event(subject, "Normal", "Pulling", $"Pulling image \"{text}\"");
         var asked = time.GetTimestamp();
-        using var slot = await slots.EnterAsync(pod, cancellationToken);
+        using var slot = slots is null ? null : await slots.EnterAsync(pod, cancellationToken);
         try
         {
             var started = time.GetTimestamp();
@@ -182,10 +185,10 @@ public sealed class ImagePuller(
         using var step = TraceStep.Current?.Begin("pull secrets", "Reads the pull secrets of the pod.", StepKind.Frame);
         var secrets = new List<Secret>();
         var references = (pod.Spec?.ImagePullSecrets ?? []).DistinctBy(s => s.Name).ToList();
-        if (references.Count > PullSecrets.MaxSecrets)
+        if (MultiTenant && references.Count > PullSecrets.MaxSecrets)
             events.Event(pod, "Warning", "FailedToRetrieveImagePullSecret",
                 PullSecrets.Count.Refuse($"Only the first {PullSecrets.MaxSecrets} image pull secrets are used."));
-        foreach (var reference in references.Take(PullSecrets.MaxSecrets))
+        foreach (var reference in MultiTenant ? references.Take(PullSecrets.MaxSecrets) : references)
         {
             try
             {
@@ -199,6 +202,7 @@ public sealed class ImagePuller(
                 // The pull may still succeed without it, and its failure says why.
             }
         }
+        if (!MultiTenant) return secrets;
         var bytes = 0;
         var used = secrets.TakeWhile(secret => (bytes += PullSecrets.ContentOf(secret).Length) <= PullSecrets.MaxBytes).ToList();
         if (used.Count < secrets.Count)

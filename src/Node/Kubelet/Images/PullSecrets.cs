@@ -14,6 +14,7 @@ public static class PullSecrets
 
     public static readonly Limit Count = new("pull-secrets", MaxSecrets, "secrets")
     {
+        IsForTenants = true,
         Rule = "The pull secrets of a pod. The others are not used, and an event reports this. At most 32 credentials are tried for an "
             + "image.",
         InKubernetes = "No limit.",
@@ -21,6 +22,7 @@ public static class PullSecrets
 
     public static readonly Limit Size = new("pull-secret-bytes", MaxBytes, "bytes")
     {
+        IsForTenants = true,
         Rule = "The pull secrets of a pod together. Those above it are not used, and an event reports this.",
         InKubernetes = "No limit.",
     };

@@ -19,7 +19,7 @@ public interface IServerFilters
 /// <summary>Admits the connections that are forwarded to pods.</summary>
 public interface IConnectionSlots
 {
-    /// <returns>Frees the slot when disposed.</returns>
+    /// <returns>Frees the slot when disposed. Null if there is no limit.</returns>
     /// <exception cref="RequestException">There is no slot for the namespace.</exception>
-    IDisposable Enter(string ns);
+    IDisposable? Enter(string ns);
 }

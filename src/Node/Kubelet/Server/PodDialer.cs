@@ -77,12 +77,12 @@ public sealed class PodDialer(Pod pod, IRuntimeLookup runtime, IConnectionSlots 
         throw new RequestException(502, firstError ?? "the pod has no address");
     }
 
-    private sealed class CountedClient(IDisposable share) : TcpClient
+    private sealed class CountedClient(IDisposable? share) : TcpClient
     {
         protected override void Dispose(bool disposing)
         {
             base.Dispose(disposing);
-            share.Dispose();
+            share?.Dispose();
         }
     }
 }

@@ -34,6 +34,9 @@ public sealed partial class ObjectWatches<T>(
     /// <summary>The limit for the total size of the objects of one namespace, beyond <see cref="GuaranteedBytes"/>.</summary>
     public long MaxNamespaceBytes { get; init; } = ObjectLimits.Bytes.Max;
 
+    /// <summary>If false, every object is watched and kept.</summary>
+    public bool MultiTenant { get; init; } = true;
+
     public IEventRecorder? Events { get; init; }
 
     /// <summary>A namespace can use this much regardless of the others.</summary>
@@ -195,10 +198,12 @@ public sealed partial class ObjectWatches<T>(
             IsOverLimit = true,
         };
 
-    private bool MayWatch(string ns) => ObjectLimits.MayWatch(ns, _entries.Values.Where(e => e.IsWatched).Select(e => e.Namespace));
+    private bool MayWatch(string ns) =>
+        !MultiTenant || ObjectLimits.MayWatch(ns, _entries.Values.Where(e => e.IsWatched).Select(e => e.Namespace));
 
     private bool Fits(Entry entry)
     {
+        if (!MultiTenant) return true;
         // A small object without a watch was charged in full before it was read.
         if (entry.Bytes <= SmallBytes && (entry.IsWatched || _entries.ContainsKey(entry.Key))) return true;
         long Cost(Entry e) => Math.Max(e == entry || !e.IsRefused ? e.Bytes : 0, e.IsWatched ? 0 : SmallBytes);

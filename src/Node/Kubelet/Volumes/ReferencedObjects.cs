@@ -8,10 +8,13 @@ namespace MiniKube.Node.Kubelet.Volumes;
 /// <param name="serverSeen">Whether the API server has answered since the kubelet started: if not, nobody waits for it long.</param>
 public sealed class ReferencedObjects(
     KubeClient client, Func<bool> serverSeen, TimeProvider time, ILogger log, Action<IReadOnlyCollection<string>> changed,
-    IEventRecorder events) : IReferencedObjects, IAsyncDisposable
+    IEventRecorder events, bool multiTenant = true) : IReferencedObjects, IAsyncDisposable
 {
-    private readonly ObjectWatches<ConfigMap> _configMaps = new(client, "configmap", serverSeen, time, log, changed) { Events = events };
-    private readonly ObjectWatches<Secret> _secrets = new(client, "secret", serverSeen, time, log, changed) { Events = events };
+    private readonly ObjectWatches<ConfigMap> _configMaps =
+        new(client, "configmap", serverSeen, time, log, changed) { Events = events, MultiTenant = multiTenant };
+
+    private readonly ObjectWatches<Secret> _secrets =
+        new(client, "secret", serverSeen, time, log, changed) { Events = events, MultiTenant = multiTenant };
 
     public Task<ConfigMap?> ConfigMapAsync(Pod pod, string name, CancellationToken cancellationToken) =>
         _configMaps.GetAsync(pod, name, cancellationToken);

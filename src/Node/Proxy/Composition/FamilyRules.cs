@@ -21,18 +21,20 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
     private readonly NftablesSync _nftables = new(commands, NftRules.TableOf(IpFamily.Of(clusterCidr)!));
     private readonly NftRules _nftRules = new(clusterCidr);
     private readonly ConditionalWeakTable<ServicePortState, RuleSet> _rulesOfPort = [];
-    private readonly ChangeBatches _batches = new();
     private bool _isFirstWrite = true;
 
     public IpFamily Family { get; } = IpFamily.Of(clusterCidr)!;
 
     public string ClusterCidr => clusterCidr;
 
+    /// <summary>Null if all changes are written at once.</summary>
+    public ChangeBatches? Batches { get; init; }
+
     /// <summary>The ports of the last write that succeeded.</summary>
     public IReadOnlyList<ServicePortState> Written { get; private set; } = [];
 
     /// <summary>Whether the last write left a part of a large change for the next one.</summary>
-    public bool IsBehind => _batches.HasMore;
+    public bool IsBehind => Batches?.HasMore == true;
 
     public int HeldChains => _iptables.HeldChains + _nftables.HeldChains;
 
@@ -45,7 +47,7 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
         Action<RuleSet> addPodNetwork, CancellationToken cancellationToken)
     {
         if (!servesServices) return await ApplyWithoutServicesAsync(ports, addPodNetwork, cancellationToken);
-        if (!_isFirstWrite) ports = _batches.Next(Written, ports);
+        if (!_isFirstWrite && Batches is not null) ports = Batches.Next(Written, ports);
         var rules = usesNftables ? new RuleSet(Family) : ServiceRules.Build(ports, clusterCidr, healthCheckPort, _rulesOfPort);
         addPodNetwork(rules);
         answered = answered.Where(network => IpFamily.Of(network) == Family);

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Networking;
+using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Hosting.Loops;
@@ -29,6 +30,7 @@ public sealed class PolicyLoop : IDisposable
     private readonly PodPacketLoop _podPackets;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
+    private readonly IEventRecorder? _events;
     private readonly SharedInformer<NetworkPolicy> _policies;
     private readonly SharedInformer<KubeNode> _nodes;
     private readonly WorkQueue<string> _queue;
@@ -42,14 +44,15 @@ public sealed class PolicyLoop : IDisposable
     private SortedSet<string> _tooLarge = [];
 
     public PolicyLoop(ProxyOptions options, InformerFactory informers, ICommandRunner commands, TimeProvider time, ILogger log,
-        KernelFeatures? features = null)
+        KernelFeatures? features = null, IEventRecorder? events = null)
     {
+        _events = events;
         var tables = TablesFor(features ??= new());
         (_options, _informers, _time, _log) = (options, informers, time, log);
         // On a machine, the rules against link-local addresses would only hit its bridges: those of pods are never forwarded.
         _iptables = features.PolicyFamilies.Where(f => !options.SharesMachine || options.Families.Contains(f))
             .ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), tables));
-        _podPackets = new PodPacketLoop(options, _addresses, commands, time, log);
+        _podPackets = new PodPacketLoop(options, _addresses, commands, time, log) { Events = events };
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
         _released = new ReleasedAddresses(options.NodeName, commands, time, log);
         _policies = informers.For<NetworkPolicy>();
@@ -151,7 +154,8 @@ public sealed class PolicyLoop : IDisposable
         {
             var objects = new PolicyObjects(family, pods, namespaces);
             var networks = _self is null ? null : RoutePlan.PodCidrs(_self, family);
-            var rules = PolicyRules.Build(policies, objects, _options.NodeName, networks, tooLarge, LocalPods);
+            var refused = _options.MultiTenant ? tooLarge : null;
+            var rules = PolicyRules.Build(policies, objects, _options.NodeName, networks, refused, LocalPods);
             if (!_options.ServesServices) PolicyRules.IncludeIpvs(rules);
             changed += await iptables.ApplyAsync(rules, cancellationToken);
             addressed.AddRange(objects.Pods);
@@ -159,6 +163,8 @@ public sealed class PolicyLoop : IDisposable
         _released.Update(addressed, hasPolicies: policies.Count > 0);
         if (tooLarge.Count > 0 && !tooLarge.SetEquals(_tooLarge))
             _log.PoliciesTooLarge(string.Join(", ", tooLarge), PolicyRules.MaxRulesPerNamespace, PolicyBudget.Size.Refuse(""));
+        foreach (var policy in policies.Where(p => tooLarge.Contains(p.Key) && !_tooLarge.Contains(p.Key)))
+            _events?.Event(policy, "Warning", "PolicyTooLarge", PolicyBudget.Size.Explain("The policy allows nothing on this node"));
         _tooLarge = tooLarge;
         LastSynced = _time.GetUtcNow();
         var took = _time.GetElapsedTime(started);

@@ -40,6 +40,7 @@ public sealed class ProxyLoop : IDisposable
     private readonly AddressAnnouncer _announcer;
     private readonly FlowRemoval _flows;
     private readonly RefusedServices _refused;
+    private readonly ApiConnections? _apiConnections;
     private readonly IReadOnlyList<IPNetwork> _loadBalancers;
     private readonly PodRoutes _routes;
     private readonly AddressFailover? _failover;
@@ -66,11 +67,16 @@ public sealed class ProxyLoop : IDisposable
         _routes = new PodRoutes(options, nodeName, commands, open, log);
         if (options.SharesMachine && options.LoadBalancerCidrs.Count > 0) _failover = new AddressFailover(commands, open, time, log);
         _families = [.. IpFamily.ParseNetworks(options.ClusterCidr)
-            .Select(n => new FamilyRules($"{n}", options.UsesNftables, commands, options.ServesServices))];
+            .Select(n => new FamilyRules($"{n}", options.UsesNftables, commands, options.ServesServices)
+            {
+                Batches = options.MultiTenant ? new() : null,
+            })];
         _addresses = new LoopbackAddresses(commands);
         _announcer = new AddressAnnouncer(nodeName, log);
         _flows = new FlowRemoval(commands, time, log);
         _refused = new RefusedServices(options.NamespaceSizeLimit, events, log);
+        if (options is { MultiTenant: true, HasPodNetwork: true } && _features.HasConnectionLimits)
+            _apiConnections = new ApiConnections(nodeName, commands, events);
         _loadBalancers = [.. options.LoadBalancerCidrs.Select(IPNetwork.Parse)];
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30))) { Name = "proxy" };
         _services = informers.For<Service>(labelSelector: Proxied);
@@ -209,8 +215,7 @@ public sealed class ProxyLoop : IDisposable
             PodNetworkRules.AddLoopbackFirewall(set);
             return;
         }
-        if (rules.Family == IpFamily.V4)
-            PodNetworkRules.AddLimits(set, podCidrs, ApiServers(), _features.HasConnectionLimits, _options.SharesMachine);
+        if (rules.Family == IpFamily.V4) _apiConnections?.AddTo(set, podCidrs, ApiServers(), _options.SharesMachine);
         PodNetworkRules.AddTo(set, podCidrs, rules.ClusterCidr);
         _routes.AddRules(set, _nodes.Lister.List(), rules.ClusterCidr);
     }
@@ -245,5 +250,6 @@ public sealed class ProxyLoop : IDisposable
             _queue.Add(Rules);
         }
         await _addresses.RestoreAsync(cancellationToken);
+        if (_apiConnections is not null) await _apiConnections.ReportAsync(cancellationToken);
     }
 }

@@ -45,7 +45,7 @@ internal static class ProxyProcess
         using var loop = new ProxyLoop(options, options.NodeName, client.Server, informers, commands, healthChecks,
             new ProxyMetrics(registry), events, TimeProvider.System, log, features);
         using var policies = !options.HasPodNetwork ? null
-            : new PolicyLoop(options, informers, commands, TimeProvider.System, log, features);
+            : new PolicyLoop(options, informers, commands, TimeProvider.System, log, features, events);
         if (policies is null) await RemovePoliciesAsync(commands, features, cancellationToken);
         var checks = ChecksOf(loop, policies);
         var connections = new EndpointConnections(options, commands, registry, TimeProvider.System, log);
@@ -58,7 +58,15 @@ internal static class ProxyProcess
                 BeforeMetrics = connections.RefreshAsync,
             }, checks, registry, logs, cancellationToken);
         var loops = new LoopGroup().Add("informers", informers.RunAsync).Add("rules", loop.RunAsync).Add("events", events.RunAsync);
-        if (policies is not null) AddPolicies(loops, policies, options, commands, log);
+        if (policies is not null) loops.Add("policies", policies.RunAsync);
+        if (policies is not null && options.MultiTenant)
+        {
+            IPNetwork[] podNetworks = [.. IpFamily.ParseNetworks(options.ClusterCidr)];
+            var pressure = new ConnectionPressure(podNetworks, () => policies.LocalPods, commands, TimeProvider.System, log);
+            pressure.Events = events;
+            loops.Add("connection tracking", pressure.RunAsync);
+        }
+
         loops.Add("repairs", new NodeRepairs(options, PodAddresses.DefaultFolder, commands, TimeProvider.System, log).RunAsync);
         if (options.ApiAddressFile.Length > 0) loops.Add("API address", stop => HoldApiAddressAsync(options, commands, logs, stop));
         await loops.RunAsync(cancellationToken);
@@ -70,13 +78,6 @@ internal static class ProxyProcess
         using var address = new ApiAddress(options.ApiAddressFile, ApiAddress.LocalReadiness, commands,
             (family, type, protocol) => new Socket(family, type, protocol), TimeProvider.System, logs.CreateLogger("api-address"));
         await address.RunAsync(cancellationToken);
-    }
-
-    private static void AddPolicies(LoopGroup loops, PolicyLoop policies, ProxyOptions options, ICommandRunner commands, ILogger log)
-    {
-        var pressure = new ConnectionPressure([.. IpFamily.ParseNetworks(options.ClusterCidr)], () => policies.LocalPods, commands,
-            TimeProvider.System, log);
-        loops.Add("policies", policies.RunAsync).Add("connection tracking", pressure.RunAsync);
     }
 
     private static HealthChecks ChecksOf(ProxyLoop loop, PolicyLoop? policies)

@@ -36,8 +36,8 @@ public sealed record KernelFeatures
         return new KernelFeatures
         {
             PolicyFamilies = families,
-            HasConnectionLimits = await HasAsync(v4, "filter", "-m connlimit --connlimit-above 1", "the match connlimit",
-                "the connections of pods to API servers are not limited"),
+            HasConnectionLimits = !options.MultiTenant || await HasAsync(v4, "filter", "-m connlimit --connlimit-above 1",
+                "the match connlimit", "the connections of pods to API servers are not limited"),
             HasSessionAffinity = options.UsesNftables || await HasAsync(options.Families, "nat", $"-m recent --set --name {Chain}",
                 "the match recent", "Services have no session affinity"),
             HasSenderCheck = await HasAsync(families, "raw", "-m rpfilter", "the table raw or the match rpfilter",

@@ -18,7 +18,7 @@ public static class KernelSettings
         // On a machine, these two would change how its VPNs and bridges work. Only another CNI plugin puts pods on a bridge there.
         if (!options.SharesMachine) yield return ("net/ipv4/conf/default/rp_filter", "1", "packets with a forged sender are dropped early");
         if (!options.UsesTunnel) yield return ("net/bridge/bridge-nf-call-iptables", "1", "Services work between pods of one node");
-        if (options.HasPodNetwork)
+        if (options.HasPodNetwork && options.MultiTenant)
         {
             yield return ("net/ipv4/ipfrag_time", FragmentSeconds, FragmentsWhy);
             yield return ("net/ipv4/ipfrag_high_thresh", FragmentBytes, FragmentsWhy);
@@ -26,7 +26,7 @@ public static class KernelSettings
         yield return ("net/netfilter/nf_conntrack_tcp_timeout_close_wait", "3600", "a half-closed connection can be idle for an hour");
         if (!options.Families.Contains(IpFamily.V6)) yield break;
         yield return ("net/ipv6/conf/all/forwarding", "1", "the node routes for its pods");
-        if (!options.HasPodNetwork) yield break;
+        if (!options.HasPodNetwork || !options.MultiTenant) yield break;
         yield return ("net/netfilter/nf_conntrack_frag6_timeout", FragmentSeconds, FragmentsWhy);
         yield return ("net/netfilter/nf_conntrack_frag6_high_thresh", FragmentBytes, FragmentsWhy);
     }

@@ -1,6 +1,4 @@
-using System.Net;
 using MiniKube.Machinery.Api.Rules;
-using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy.PodNetwork;
@@ -10,24 +8,7 @@ namespace MiniKube.Node.Proxy.PodNetwork;
 public static class PodNetworkRules
 {
     internal const string Chain = "MK-POD-MASQ";
-    private const string LimitChain = "MK-POD-LIMIT";
     private const string FirewallChain = "KUBE-FIREWALL";
-    private const int ApiConnections = 400;
-
-    /// <summary>Each pod is always allowed this many, so that one pod cannot lock out the others.</summary>
-    private const int OwnApiConnections = 4;
-
-    /// <summary>Below the ports that Linux gives to the node's own connections.</summary>
-    private const string ApiSourcePorts = "1024-32767";
-
-    public static readonly Limit ApiServerConnections = new("api-connections-of-pods", ApiConnections, "connections")
-    {
-        Amount = "4 connections for each pod, and 400 more for all pods of a node",
-        Rule = "The connections of pods to an API server or its load balancer. The kernel resets further ones, which is not counted "
-            + "in the metric. A pod that keeps deceiving its node's connection tracking can use up those of all pods of that node, "
-            + "but not the kubelet's.",
-        InKubernetes = "No limit.",
-    };
 
     /// <summary>Adds the chain for this node's pod CIDRs; without one yet, the chain is empty.</summary>
     public static void AddTo(RuleSet rules, IReadOnlyList<string> podCidrs, string clusterCidr)
@@ -62,36 +43,5 @@ public static class PodNetworkRules
         });
         foreach (var chain in (string[])["INPUT", "OUTPUT"])
             rules.Jumps.Add(new Jump("filter", chain, new Rule { Target = FirewallChain }.ToString()));
-    }
-
-    /// <summary>Limits the connections that the pods of this node have to API servers. They come from the node's address there: pods could
-    /// use up what a load balancer allows one address, and the kubelet could no longer connect. A pod can get past the limit with
-    /// resets that only the node sees, so its connections also get source ports by which the load balancer counts them separately. To be
-    /// called before <see cref="AddTo"/>.</summary>
-    /// <param name="servers">The addresses of the API servers and their load balancer.</param>
-    /// <param name="canCount">Whether the kernel has the match <c>connlimit</c>. Without it, only the source ports are set.</param>
-    /// <param name="includesOwnNode">Whether connections to an API server on this node are limited, too.</param>
-    public static void AddLimits(RuleSet rules, IReadOnlyList<string> podCidrs, IEnumerable<IPEndPoint> servers, bool canCount = true,
-        bool includesOwnNode = false)
-    {
-        const string Comment = "connections of pods to API servers";
-        rules.Filter.Declare(LimitChain);
-        foreach (var (server, cidr) in servers.SelectMany(s => podCidrs.Select(c => (s, c))))
-        {
-            var connection = new Rule { Source = cidr, Destination = server.Address.ToString(), Protocol = "tcp", Comment = Comment };
-            rules.Nat.Add(Chain,
-                connection with { DestinationPort = server.Port, Target = $"MASQUERADE --to-ports {ApiSourcePorts} --random-fully" });
-            if (!canCount) continue;
-            rules.Filter.Add(LimitChain, connection with
-            {
-                Match = $"-m tcp --dport {server.Port} "
-                    + $"-m connlimit --connlimit-above {OwnApiConnections} --connlimit-mask 32 --connlimit-saddr "
-                    + $"-m connlimit --connlimit-above {ApiConnections} --connlimit-mask 0 --connlimit-saddr",
-                Target = "REJECT --reject-with tcp-reset",
-            });
-        }
-        var jump = new Rule { Comment = Comment, Match = "-m conntrack --ctstate NEW", Target = LimitChain }.ToString();
-        rules.Jumps.Add(new Jump("filter", "FORWARD", jump));
-        if (includesOwnNode) rules.Jumps.Add(new Jump("filter", "INPUT", jump));
     }
 }

@@ -1,24 +1,12 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Node.Proxy.Policies;
 
 /// <summary>What the proxy keeps of a pod. There is one for every pod of the cluster, since each may be the peer of a policy.</summary>
 public sealed class PolicyPod : IKubeObject
 {
-    /// <summary>Each container can use a name for another number. That would multiply the rules of other namespaces' egress policies,
-    /// which allow nothing if they have too many.</summary>
-    private const int MaxNumbersPerName = 4;
-
-    public static readonly Limit NumbersPerName = new("numbers-per-port-name", MaxNumbersPerName, "numbers")
-    {
-        Rule = "The different numbers that the containers of a pod give to one port name. A NetworkPolicy that names the port does "
-            + "not allow further ones, which is not counted in the metric.",
-        InKubernetes = "It depends on the network plugin.",
-    };
-
     private readonly (string? V4, string? V6) _addresses;
     private ILookup<(string Name, string Protocol), int>? _numbers;
 
@@ -50,7 +38,7 @@ public sealed class PolicyPod : IKubeObject
     public IReadOnlyList<NamedPort> Ports { get; }
 
     public IEnumerable<int> NumbersOf(string name, string protocol) => Ports.Count == 0 ? []
-        : (_numbers ??= Ports.Distinct().ToLookup(p => (p.Name, p.Protocol), p => p.Number))[(name, protocol)].Take(MaxNumbersPerName);
+        : (_numbers ??= Ports.Distinct().ToLookup(p => (p.Name, p.Protocol), p => p.Number))[(name, protocol)];
 
     public static PolicyPod Of(Pod pod) => new(pod);
 

@@ -35,25 +35,29 @@ public sealed class PolicyRules
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
     private readonly Dictionary<string, PolicyBudget> _budgets = new(StringComparer.Ordinal);
     private readonly ICollection<string> _tooLarge;
+    private readonly bool _isLimited;
 
     /// <summary>The chains of the policy that is being added.</summary>
     private TableRules _table = new();
     private int _most;
 
-    private PolicyRules(PolicyObjects objects, string nodeName, ICollection<string> tooLarge)
+    private PolicyRules(PolicyObjects objects, string nodeName, ICollection<string> tooLarge, bool isLimited)
     {
+        _isLimited = isLimited;
         (_objects, _local, _tooLarge) = (objects, [.. objects.Pods.Where(p => p.NodeName == nodeName)], tooLarge);
         _rules = new RuleSet(objects.Family);
     }
 
+    private int MaxRules => _isLimited ? MaxRulesPerNamespace : int.MaxValue;
+
     /// <param name="podCidrs">The networks of the node's pods. While there are policies, addresses in them that belong to no known pod get
     /// no connections: a pod that has just started may be selected by a policy. Null if the networks are unknown.</param>
-    /// <param name="tooLarge">Gets the policies that need too many rules. They allow nothing.</param>
+    /// <param name="tooLarge">Gets the policies that need too many rules. They allow nothing. If null, there is no limit.</param>
     /// <param name="running">The pods that the container runtime has. They can outlive their objects.</param>
     public static RuleSet Build(IReadOnlyCollection<NetworkPolicy> policies, PolicyObjects objects, string nodeName,
         IReadOnlyList<string>? podCidrs, ICollection<string>? tooLarge = null, IReadOnlyList<LocalPod>? running = null)
     {
-        var builder = new PolicyRules(objects, nodeName, tooLarge ?? []);
+        var builder = new PolicyRules(objects, nodeName, tooLarge ?? [], isLimited: tooLarge is not null);
         var rules = builder._rules;
         Enter(rules, "mangle", "FORWARD", Entry);
         var byLink = podCidrs is null || builder.HasPodsOutside(podCidrs, running ?? []);
@@ -125,7 +129,7 @@ public sealed class PolicyRules
         var local = _local.ToLookup(p => p.Namespace, StringComparer.Ordinal);
         // Selecting has its own budget, so that a policy with too many peers does not affect pods that no policy selects.
         var selected = policies.GroupBy(p => p.Namespace, StringComparer.Ordinal)
-            .Select(group => (Policies: group, Pods: local[group.Key].ToList(), Budget: new PolicyBudget()))
+            .Select(group => (Policies: group, Pods: local[group.Key].ToList(), Budget: new PolicyBudget(_isLimited)))
             .SelectMany(ns => ns.Policies.Select(p => (Policy: p, Pods: PolicyObjects.SelectedBy(p, ns.Pods, ns.Budget), ns.Budget)))
             .ToList();
         var ofPod = selected.SelectMany(s => s.Pods, (s, pod) => (s.Policy, Pod: pod)).ToLookup(s => s.Pod, s => s.Policy);
@@ -141,7 +145,7 @@ public sealed class PolicyRules
         foreach (var (policy, pods, selection) in selected.Where(s => s.Pods.Count > 0))
         {
             var count = _counts.GetValueOrDefault(policy.Namespace);
-            (_table, _most) = (new TableRules(), MaxRulesPerNamespace - count);
+            (_table, _most) = (new TableRules(), MaxRules - count);
             if (selection.IsExceeded || !AddPolicy(direction, policy, pods))
             {
                 _tooLarge.Add(policy.Key);
@@ -160,7 +164,7 @@ public sealed class PolicyRules
     {
         var chain = direction.PodChain(pod);
         var count = _counts.GetValueOrDefault(pod.Namespace) + policies.Length;
-        if (count <= MaxRulesPerNamespace) _counts[pod.Namespace] = count;
+        if (count <= MaxRules) _counts[pod.Namespace] = count;
         else
         {
             _tooLarge.Add($"{pod.Namespace}/*");
@@ -205,7 +209,7 @@ public sealed class PolicyRules
     }
 
     private PolicyBudget BudgetOf(NetworkPolicy policy) =>
-        _budgets.TryGetValue(policy.Namespace, out var budget) ? budget : _budgets[policy.Namespace] = new PolicyBudget();
+        _budgets.TryGetValue(policy.Namespace, out var budget) ? budget : _budgets[policy.Namespace] = new PolicyBudget(_isLimited);
 
     private static int TermsOf(IReadOnlyList<NetworkPolicyPeer>? peers) =>
         (peers ?? []).Sum(p => 1 + (p.PodSelector?.Terms ?? 0) + (p.NamespaceSelector?.Terms ?? 0) + (p.IpBlock?.Except?.Count ?? 0));

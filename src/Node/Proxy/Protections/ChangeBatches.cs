@@ -13,6 +13,7 @@ public sealed class ChangeBatches
 
     private static readonly Limit WriteSize = new("service-changes-per-write", Size, "endpoints")
     {
+        IsForTenants = true,
         Rule = "The size of the Service ports that the proxy changes in one write. The rest follows in further writes, in which "
             + "namespaces take turns.",
         InKubernetes = "All pending changes are written at once.",

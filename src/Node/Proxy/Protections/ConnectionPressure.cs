@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Commands;
@@ -25,23 +26,27 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, Fun
 
     private static readonly Limit Entries = new("connection-tracking-entries", 80, "percent")
     {
+        IsForTenants = true,
         Amount = "80% of nf_conntrack_max",
         Rule = "The entries in a node's connection tracking table, checked every second. Above that, the namespaces or outside "
             + "clients with the most entries lose them, pod by pod, until half of the table is free, which can break their "
-            + "connections. For a minute, these pods can each open 100 connections per second. The proxy logs the namespace.",
+            + "connections. For a minute, these pods can each open 100 connections per second. The namespace gets an event.",
         InKubernetes = "Once the table is full, the kernel drops the new connections of all pods.",
     };
 
     private static readonly Limit Ports = new("source-ports-per-server", 80, "percent")
     {
+        IsForTenants = true,
         Amount = "80%, or about 51,000 connections",
         Rule = "The source ports of a node that pods use for one server address and port, not counting TIME_WAIT. Above that, the "
-            + "largest namespaces lose connections to that server until half of the ports are free. The proxy logs the namespace. A "
+            + "largest namespaces lose connections to that server until half of the ports are free. The namespace gets an event. A "
             + "pod can still use up the ports for a few seconds, and source ports below 1024 are not protected.",
         InKubernetes = "Once the ports are used up, no pod of the node can connect to that server.",
     };
 
     private readonly FlowRemoval _removals = new(commands, time, log);
+
+    public IEventRecorder? Events { get; set; }
 
     /// <summary>Returns the number of entries in the table, and its capacity.</summary>
     public Func<(double Count, double Max)> Usage { get; init; } = () => (Setting("count"), Setting("max"));
@@ -111,6 +116,8 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, Fun
             removed.Add(owner);
         }
         log.RemovingConnections(resource, string.Join(", ", removed.Select(TenantOf).Distinct().DefaultIfEmpty("none")), limit.Refuse(""));
+        foreach (var ns in removed.Select(TenantOf).Intersect(pods().Select(p => p.Namespace)))
+            Events?.Event(NamespaceLimits.Subject(ns!), "Warning", "ConnectionsRemoved", limit.Explain($"Its pods use too many {resource}"));
         _removals.Add(removed.Select(owner => owner.DeleteArguments(filter)));
         return removed;
     }

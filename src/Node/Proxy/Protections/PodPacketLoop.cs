@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Nftables;
@@ -16,6 +17,8 @@ public sealed partial class PodPacketLoop(ProxyOptions options, PodAddresses add
     private readonly IPNetwork[] _podNetworks = [.. IpFamily.ParseNetworks(options.ClusterCidr)];
     private readonly NftablesSync _table = new(commands, PodPacketRules.Table);
     private readonly WorkQueue<string> _queue = new(time);
+
+    public IEventRecorder? Events { get; init; }
 
     public IReadOnlyList<LocalPod> Pods { get; private set; } = [];
 
@@ -33,7 +36,8 @@ public sealed partial class PodPacketLoop(ProxyOptions options, PodAddresses add
         {
             await ReadPodsAsync(cancellationToken);
             if (_table.HeldChains > 0 && !await _table.LostRulesAsync(cancellationToken)) await LogDropsAsync(cancellationToken);
-            await _table.ApplyAsync(PodPacketRules.Build(_podNetworks, Pods, options.NamespaceDnsRate), cancellationToken);
+            var table = PodPacketRules.Build(_podNetworks, Pods, options.NamespaceDnsRate, options.MultiTenant);
+            await _table.ApplyAsync(table, cancellationToken);
         }
         catch (CommandException e)
         {
@@ -61,8 +65,10 @@ public sealed partial class PodPacketLoop(ProxyOptions options, PodAddresses add
         var counters = await commands.RunAsync("nft", [$"reset counters table {PodPacketRules.Table}"], null, cancellationToken);
         foreach (var found in UsedCounter().Matches(counters.Output).Select(m => m.Groups))
         {
-            var kind = found["kind"].Value;
-            log.NamespaceLimitExceeded(found["namespace"].Value, kind, found["packets"].Value, NamespaceLimits.Of(kind).Refuse(""));
+            var (ns, kind) = (found["namespace"].Value, found["kind"].Value);
+            var limit = NamespaceLimits.Of(kind);
+            log.NamespaceLimitExceeded(ns, kind, found["packets"].Value, limit.Refuse(""));
+            Events?.Event(NamespaceLimits.Subject(ns), "Warning", "PacketsDropped", limit.Explain("Its pods send too many packets"));
         }
     }
 

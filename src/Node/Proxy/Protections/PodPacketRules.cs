@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using MiniKube.Machinery.Api.Rules;
-using MiniKube.Machinery.Limits;
 using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.Policies;
 
@@ -14,23 +13,18 @@ public static class PodPacketRules
     public const string Table = "inet mk-pod-packets";
 
     private const string FromPod = "iifname \"veth*\"";
-    private const int FragmentsPerSecond = 10_000;
 
-    public static readonly Limit Fragments = new("fragments-per-pod", FragmentsPerSecond, "fragments per second")
-    {
-        Rule = "The IP fragments that a pod sends, which is about 120 Mbit/s. The kernel drops the rest, which is not counted in the "
-            + "metric.",
-        InKubernetes = "No limit.",
-    };
-
+    /// <param name="dnsRate">Null for no limit.</param>
+    /// <param name="hasTenants">Whether to add the other rates. The rules against forged packets are always added.</param>
     public static NftTable Build(IReadOnlyList<IPNetwork> podNetworks, IReadOnlyList<LocalPod> pods,
-        int dnsRate = ProxyOptions.DefaultDnsRate)
+        int? dnsRate = ProxyOptions.DefaultDnsRate, bool hasTenants = true)
     {
         var table = new NftTable(Table);
-        NamespaceLimits.AddTo(table, podNetworks, pods, dnsRate);
-        AddFragmentRules(table);
+        if (hasTenants) NamespaceLimits.AddTo(table, pods);
+        if (dnsRate is { } rate) NamespaceLimits.AddDnsLimit(table, podNetworks, pods, rate);
+        AddFragmentRules(table, hasTenants);
         AddErrorRules(table);
-        AddThrottling(table);
+        if (hasTenants) AddThrottling(table);
         // A pod can make up any number of link-local addresses, and so avoid all limits that count by sender.
         table.AddHook("link-local", "type filter hook prerouting priority -460",
             "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert, mld-listener-report, mld2-listener-report } accept",
@@ -63,13 +57,10 @@ public static class PodPacketRules
 
     /// <summary>A fragment with a forged sender could become part of another pod's datagram. Incomplete datagrams could fill the memory
     /// that the node has for reassembly.</summary>
-    private static void AddFragmentRules(NftTable table)
+    private static void AddFragmentRules(NftTable table, bool hasTenants)
     {
-        table.Declare("set", "fragment-rates", "type iface_index; flags dynamic,timeout; timeout 1m");
-        var check = table.AddChain("fragments",
-            "fib saddr . iif oif missing drop",
-            $"update @fragment-rates {{ iif limit rate over {FragmentsPerSecond}/second burst {FragmentsPerSecond / 10} packets }} drop",
-            NamespaceLimits.Enforce("fragments"));
+        string[] rate = hasTenants ? [NamespaceLimits.Enforce("fragments")] : [];
+        var check = table.AddChain("fragments", ["fib saddr . iif oif missing drop", .. rate]);
         table.AddHook("before-reassembly", "type filter hook prerouting priority -450",
             $"{FromPod} ip frag-off & 0x3fff != 0 {check}",
             $"{FromPod} exthdr frag exists {check}");

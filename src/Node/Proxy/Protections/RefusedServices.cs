@@ -8,13 +8,14 @@ using MiniKube.Node.Proxy.Services;
 namespace MiniKube.Node.Proxy.Protections;
 
 /// <summary>Tells the owner of a Service and the operator when it gets no rules because it is too large. Not for concurrent use.</summary>
-public sealed class RefusedServices(int namespaceLimit, IEventRecorder events, ILogger log)
+public sealed class RefusedServices(int? namespaceLimit, IEventRecorder events, ILogger log)
 {
     public static readonly Limit Size = new("services-size-per-namespace", ProxyOptions.DefaultNamespaceLimit, "endpoints")
     {
-        Amount = "50,000 by default",
-        Rule = "The size of the Services of a namespace, which is about their ports times their endpoints (--namespace-size-limit of "
-            + "the proxy). Above that, the largest get no rules, and the event TooManyEndpoints.",
+        IsForTenants = true,
+        Amount = "50,000, or as set by --namespace-size-limit",
+        Rule = "The size of the Services of a namespace, which is about their ports times their endpoints. "
+            + "Above that, the largest get no rules, and the event TooManyEndpoints.",
         InKubernetes = "No limit.",
     };
 

@@ -16,7 +16,7 @@ namespace MiniKube.Node.Proxy.Services;
 /// <param name="namespaceLimit">The size of the Services of a namespace together; see <see cref="PortSize"/>. Every write takes time for
 /// all rules that the kernel has, so the largest Services of a namespace that exceeds it are left out.</param>
 public sealed class ServiceTable(IpFamily family, string nodeName, string? zone = null,
-    int namespaceLimit = ProxyOptions.DefaultNamespaceLimit)
+    int? namespaceLimit = ProxyOptions.DefaultNamespaceLimit)
 {
     private const string ServiceNameLabel = "kubernetes.io/service-name";
     private const int DefaultAffinitySeconds = 10800;
@@ -47,7 +47,7 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
         List<Service> tooLarge = [];
         foreach (var ns in services.Select(s => Join(s, [.. slicesByService[s.Key]])).GroupBy(j => j.Service.Namespace))
         {
-            long left = namespaceLimit;
+            var left = namespaceLimit ?? long.MaxValue;
             var fits = ns.Sum(j => j.Size) <= left;
             foreach (var joined in fits ? ns : ns.OrderBy(j => j.Size).ThenBy(j => j.Service.Name, StringComparer.Ordinal).AsEnumerable())
             {

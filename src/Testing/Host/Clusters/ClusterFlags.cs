@@ -31,6 +31,8 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
 
     private string StoreUrl => $"https://127.0.0.1:{ports.Store}";
 
+    private string Tenancy => settings.MultiTenant ? "--multi-tenant=true" : "--multi-tenant=false";
+
     public StoreOptions Store()
     {
         var member = new StoreMember("store-1", paths.Store(1), StoreUrl, $"https://127.0.0.1:{ports.StorePeer}");
@@ -47,17 +49,17 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
 
     public ApiServerOptions ApiServer() => ForTests(Bind<ApiServerOptions>(ApiServerProcess.Of(1, Spec, paths),
         [
-            "--bind-address=127.0.0.1", $"--secure-port={ports.Api}", $"--etcd-servers={StoreUrl}", "--protections=false",
+            "--bind-address=127.0.0.1", $"--secure-port={ports.Api}", $"--etcd-servers={StoreUrl}", Tenancy,
             .. SimulationFlags.OfApiServer(settings.Nodes, settings.QuickEviction),
         ],
         settings.ApiServerFlags));
 
-    public SchedulerOptions Scheduler() =>
-        Bind<SchedulerOptions>(SchedulerProcess.Of(1, Spec, paths), ["--leader-elect=false", "--secure-port=0"], settings.SchedulerFlags);
+    public SchedulerOptions Scheduler() => Bind<SchedulerOptions>(SchedulerProcess.Of(1, Spec, paths),
+        ["--leader-elect=false", "--secure-port=0", Tenancy], settings.SchedulerFlags);
 
     public ControllerManagerOptions ControllerManager() => Bind<ControllerManagerOptions>(ControllerManagerProcess.Of(1, Spec, paths),
         [
-            "--leader-elect=false", "--secure-port=0", "--protections=false",
+            "--leader-elect=false", "--secure-port=0", Tenancy,
             .. SimulationFlags.OfControllerManager(settings.Nodes, settings.QuickEviction),
             // The add-on that this controller starts needs real nodes, and Kubernetes does not have it.
             $"--controllers={string.Join(',', settings.Controllers.Append("-gateway-addon-controller"))}",
@@ -65,11 +67,14 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
         settings.ControllerManagerFlags);
 
     public CloudControllerManagerOptions CloudControllerManager(string config) => Bind<CloudControllerManagerOptions>(
-        CloudControllerManagerProcess.Of(1, paths), ["--leader-elect=false", "--secure-port=0", $"--cloud-config={config}"], []);
+        CloudControllerManagerProcess.Of(1, paths), ["--leader-elect=false", "--secure-port=0", Tenancy, $"--cloud-config={config}"], []);
 
-    /// <summary>Waits for a slow store, and has the default gates of Kubernetes unless the user sets them.</summary>
+    /// <summary>Waits for a slow store, and has the default gates of Kubernetes unless the user sets them. Without tenants, it
+    /// leaves out the guards too, so that a test can act as any node.</summary>
     public static ApiServerOptions ForTests(ApiServerOptions options) => options with
     {
+        Protections = options.HasTenants,
+        TrustsLoopback = true,
         FeatureGates = ["MaxUnavailableStatefulSet=false", "VolumeLimitScaling=false", .. options.FeatureGates],
         Store = options.Store with { AttemptTimeout = StorePatience, WriteBudget = StorePatience, ReadBudget = StorePatience },
     };

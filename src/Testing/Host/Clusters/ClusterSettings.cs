@@ -19,6 +19,9 @@ internal sealed record ClusterSettings
     /// <summary>Whether the pods of a dead node are evicted after seconds instead of minutes.</summary>
     public bool QuickEviction { get; set; }
 
+    /// <summary>As <c>--multi-tenant</c> of the components.</summary>
+    public bool MultiTenant { get; set; }
+
     /// <summary>As <c>--controllers</c> of the controller manager. If the list is empty, no controller manager runs.</summary>
     public IReadOnlyList<string> Controllers { get; set; } = ["*"];
 

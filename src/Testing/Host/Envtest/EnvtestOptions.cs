@@ -20,7 +20,6 @@ internal sealed record EnvtestOptions
     [FlagGroup]
     public ApiServerOptions Server { get; init; } = new()
     {
-        Protections = false,
         AllowPrivileged = false,
         ServiceClusterIpRange = "10.0.0.0/24",
     };

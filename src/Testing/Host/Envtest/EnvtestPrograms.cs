@@ -64,6 +64,7 @@ internal static class EnvtestPrograms
         var settings = new ClusterSettings
         {
             Nodes = nodes,
+            MultiTenant = server.HasTenants,
             ControllerManagerFlags =
             [
                 $"--cluster-signing-cert-file={EnvtestCredentials.Signer(parts.Paths)}",

@@ -98,7 +98,6 @@ internal sealed class CopyCluster : IAsyncDisposable
                 Controllers = hasQuotas ? [.. Controllers, "resourcequota-controller"] : Controllers,
                 KubeApiQps = 1e6,
                 SecurePort = 0,
-                Protections = false,
                 LeaderElection = new() { LeaderElect = false },
             },
             NodeMonitorGracePeriod = Never,

@@ -54,9 +54,9 @@ internal static class UpCommand
     private static async Task RunAsync(UpOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
     {
         var paths = new ClusterPaths(Path.GetFullPath(options.State));
-        if (ClusterSpec.Load(paths) is not { Simulation: { } simulation, Nodes: var nodes })
+        if (ClusterSpec.Load(paths) is not { Simulation: { } simulation } spec)
             throw new ClusterException($"no simulated cluster found in {paths.Root}; start one with `mk up --simulated`");
-        await using var cluster = await StartAsync(paths, nodes, simulation, logs, cancellationToken);
+        await using var cluster = await StartAsync(paths, spec, logs, cancellationToken);
         var clock = new ClockLease(cluster.Admin, TimeProvider.System);
         await clock.RenewAsync(cancellationToken);
         using var published =
@@ -68,13 +68,15 @@ internal static class UpCommand
     }
 
     /// <summary>Meanwhile, tells <c>mk up</c> how far the start has come.</summary>
-    private static async Task<HostedCluster> StartAsync(ClusterPaths paths, int nodes, SimulationSpec simulation, ILoggerFactory logs,
+    private static async Task<HostedCluster> StartAsync(ClusterPaths paths, ClusterSpec spec, ILoggerFactory logs,
         CancellationToken cancellationToken)
     {
+        var (nodes, simulation) = (spec.Nodes, spec.Simulation!);
         var surplus = new SurplusNodes(paths, nodes);
         Func<string> progress = () => "starting the store and the API server";
         var settings = SettingsOf(nodes, simulation) with
         {
+            MultiTenant = spec.MultiTenant,
             Seed = (storage, stop) => CopyStore.ImportAsync(storage, Path.Combine(paths.Root, RehearsalRequest.SeedFile), stop),
             BeforeWorkers = async (admin, simulator, stop) =>
             {

@@ -2,6 +2,7 @@ using System.Net;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Proxy;
 using MiniKube.Node.Proxy.PodNetwork;
+using MiniKube.Node.Proxy.Protections;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Proxy.Tests.PodNetwork;
@@ -23,7 +24,7 @@ public sealed class SharedMachineTests : IAsyncLifetime
     {
         await TwoSubnets.RunAsync(_node, "cd /proc/sys/net/ipv4; echo 0 >ip_forward; echo 2 >conf/default/rp_filter; echo 30 >ipfrag_time");
 
-        await _node.CallAsync(() => KernelSettings.Apply(new ProxyOptions { PodNetwork = podNetwork }));
+        await _node.CallAsync(() => KernelSettings.Apply(new ProxyOptions { PodNetwork = podNetwork, MultiTenant = true }));
 
         var actual = await TwoSubnets.RunAsync(_node, "cd /proc/sys/net/ipv4; cat ip_forward conf/default/rp_filter ipfrag_time");
         Assert.Equal(values, actual.ReplaceLineEndings(" ").Trim());
@@ -35,7 +36,7 @@ public sealed class SharedMachineTests : IAsyncLifetime
     public void The_connections_of_pods_to_an_API_server_on_their_own_machine_are_limited(bool includesOwnNode, string chains)
     {
         var rules = new RuleSet(IpFamily.V4);
-        PodNetworkRules.AddLimits(rules, ["10.244.1.0/24"], [IPEndPoint.Parse("192.0.2.11:6443")], includesOwnNode: includesOwnNode);
+        new ApiConnections("n1", null!, null!).AddTo(rules, ["10.244.1.0/24"], [IPEndPoint.Parse("192.0.2.11:6443")], includesOwnNode);
         Assert.Equal(chains, string.Join(' ', rules.Jumps.Select(jump => jump.Chain)));
     }
 }

@@ -22,7 +22,7 @@ internal static class Features
 
     /// <summary>The stages from routing on, with protections.</summary>
     public static Handler Stages(this ResourceRequests resources, TimeProvider time) => Stage.Chain(
-        RequestStages.All(new(null!, null!, null), new(null!, null!, [], null!, null!), resources, time, protections: true)
+        RequestStages.All(new(null!, null!, null), new(null!, null!, [], null!, null!), resources, time, new() { MultiTenant = true })
             .SkipWhile(stage => stage.Name != "routing"));
 
     public static Task HandleAsync(this Handler stages, HttpContext http, RequestInfo info, UserInfo user, RequestTrace trace) =>

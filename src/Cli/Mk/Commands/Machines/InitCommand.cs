@@ -26,6 +26,7 @@ internal sealed class InitCommand(TimeProvider time)
     };
     private readonly PoolOption _pool = new();
     private readonly DisableOption _disable = new();
+    private readonly MultiTenantOption _tenants = new();
     private readonly Option<string?> _apiAddress = new(MachineApiAddress.Flag)
     {
         Description = "unused address in this machine's subnet for the API, which moves to a working machine; none removes it",
@@ -43,7 +44,7 @@ internal sealed class InitCommand(TimeProvider time)
         Option[] options =
         [
             .. init._machine.All, .. init._networks.OfMachines, init._podNetwork, init._pool, init._proxyMode, .. init._backups.All,
-            init._apiAddress, init._disable, .. init._restore.All,
+            init._apiAddress, init._disable, init._tenants, .. init._restore.All,
         ];
         foreach (var option in options) command.Options.Add(option);
         command.SetAction(init.RunAsync);
@@ -58,7 +59,7 @@ internal sealed class InitCommand(TimeProvider time)
         if (MachineFolder.IsJoining(paths)) UnfinishedChange.RequireNone(paths);
         var saved = Member.Find(paths, time)?.RequireControlPlane();
         var isRestore = _restore.IsGiven(result, saved);
-        Option[] fixedByBackup = [.. _networks.OfMachines.Take(2), _podNetwork, _proxyMode];
+        Option[] fixedByBackup = [.. _networks.OfMachines.Take(2), _podNetwork, _proxyMode, _tenants];
         if (isRestore && Array.Find(fixedByBackup, option => result.GetResult(option) is not null) is { } given)
             throw new CommandException($"{given.Name} cannot be combined with --restore: the cluster keeps what it had");
         if (isRestore && result.GetValue(_apiAddress) is "none")
@@ -93,7 +94,7 @@ internal sealed class InitCommand(TimeProvider time)
     {
         spec = _networks.Apply(result, _machine.Apply(result, spec)) with { ProxyMode = result.GetValue(_proxyMode) ?? spec.ProxyMode };
         var machine = _pool.Apply(result, spec.Machine!);
-        return _disable.Apply(result, spec).On(machine with
+        return _disable.Apply(result, _tenants.Apply(result, spec)).On(machine with
         {
             PodNetwork = result.GetValue(_podNetwork) ?? machine.PodNetwork,
             ApiAddress = result.GetValue(_apiAddress) switch { null => machine.ApiAddress, "none" => null, var address => address },

@@ -47,7 +47,8 @@ internal sealed class SimulatedUp(ClusterPaths paths, int? consolePort, TimeSpan
         }
     }
 
-    private static bool Differ(ClusterSpec one, ClusterSpec other) => (one.Simulation, one.Nodes) != (other.Simulation, other.Nodes);
+    private static bool Differ(ClusterSpec one, ClusterSpec other) =>
+        (one.Simulation, one.Nodes, one.MultiTenant) != (other.Simulation, other.Nodes, other.MultiTenant);
 
     private LocalCluster Open(ClusterSpec spec) => new(spec, paths, time) { Timeout = timeout };
 

@@ -54,7 +54,7 @@ internal static partial class SymptomChecks
         group limit.Component by limit.Name into same
         select new Finding(Severity.Error, $"MiniKube's limit {same.Key} has acted in {Advice.List(same)}",
             "In the last two minutes, it has refused or dropped something, or made it wait for long. Kubernetes does not have this limit.",
-            $"look up {same.Key} in docs/reference/limits-against-abuse.md");
+            $"look up {same.Key} in docs/reference/limits.md or docs/reference/limits-for-tenants.md");
 
     public static string? UnexaminedMachines(Facts facts) =>
         Advice.List(facts.Checkups.Where(machine => machine.Value is null).Select(machine => machine.Key)) is [_, ..] names

@@ -19,8 +19,8 @@ public sealed class KubeletClient : IDisposable
     private const int DefaultPort = 10250;
 
     /// <param name="allows">The addresses that connections are allowed to.</param>
-    public KubeletClient(IKubeletClientOptions options, TimeProvider time, Func<IPAddress, bool> allows) =>
-        Invoker = new HttpMessageInvoker(new UnsharedConnections(allows, Tls(options, time), new InputTurns()));
+    public KubeletClient(IKubeletClientOptions options, TimeProvider time, Func<IPAddress, bool> allows, InputTurns? turns = null) =>
+        Invoker = new HttpMessageInvoker(new UnsharedConnections(allows, Tls(options, time), turns));
 
     /// <summary>Requests must name the node in their Host header, against which the certificate is verified.</summary>
     public HttpMessageInvoker Invoker { get; }

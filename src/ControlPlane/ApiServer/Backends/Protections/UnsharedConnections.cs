@@ -15,7 +15,7 @@ internal sealed class UnsharedConnections : DelegatingHandler
     private static readonly HttpRequestOptionsKey<CancellationToken> Failed = new(nameof(UnsharedConnections));
 
     /// <param name="allows">The addresses that connections are allowed to.</param>
-    public UnsharedConnections(Func<IPAddress, bool> allows, SslClientAuthenticationOptions tls, InputTurns turns,
+    public UnsharedConnections(Func<IPAddress, bool> allows, SslClientAuthenticationOptions tls, InputTurns? turns,
         IPodNetwork? network = null)
         : this(new SocketsHttpHandler
         {
@@ -25,8 +25,10 @@ internal sealed class UnsharedConnections : DelegatingHandler
             ActivityHeadersPropagator = null,
             ConnectTimeout = ConnectTimeout,
             ConnectCallback = async (context, cancellationToken) =>
-                turns.Limit(await ProxyableAddress.ConnectAsync(context.DnsEndPoint, allows, network, cancellationToken),
-                    TenantOf(context)),
+            {
+                Stream socket = await ProxyableAddress.ConnectAsync(context.DnsEndPoint, allows, network, cancellationToken);
+                return turns?.Limit(socket, TenantOf(context)) ?? socket;
+            },
             SslOptions = tls,
         }, TenantOf)
     {

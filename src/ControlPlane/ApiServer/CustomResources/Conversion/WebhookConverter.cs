@@ -20,6 +20,8 @@ internal sealed class WebhookConverter(string kind, string storedVersion, IReadO
 
     public string StoredVersion => storedVersion;
 
+    public bool TakesTurns { get; init; } = true;
+
     public async Task<IReadOnlyList<JsonObject>> ConvertAsync(IReadOnlyList<JsonObject> objects, string apiVersion,
         CancellationToken cancellationToken)
     {

@@ -109,7 +109,7 @@ public sealed class ResourceRequests(
         {
             Admitted = e.Admitted,
             Projection = e.Projection,
-            Authorization = c.IsStrict ? (authorizer, e.Allowed!) : null,
+            Authorization = c.HasGuards ? (authorizer, e.Allowed!) : null,
         }, e.Query);
     }
 
@@ -181,6 +181,7 @@ public sealed class ResourceRequests(
             Services = reach.Services,
             Cancellation = http.RequestAborted,
             IsStrict = reach.IsStrict,
+            HasGuards = reach.HasGuards,
         };
     }
 
@@ -200,4 +201,7 @@ public sealed record ServerReach(TimeProvider Time, IObjectReader Objects, IObje
 {
     /// <inheritdoc cref="RequestContext.IsStrict"/>
     public bool IsStrict { get; init; } = true;
+
+    /// <inheritdoc cref="RequestContext.HasGuards"/>
+    public bool HasGuards { get; init; } = true;
 }

@@ -11,8 +11,7 @@ internal sealed class LongWork(SemaphoreSlim turns)
     {
         Amount = "one task for each processor, and half of them for one namespace",
         Rule = "Four kinds of work take turns, each on its own: expensive CEL and schema checks, defaults of large custom "
-            + "objects, printing of large responses, and parsing of texts above 128 KiB. The others wait. This stays on "
-            + "with --protections=false, and is shared by the whole process.",
+            + "objects, printing of large responses, and parsing of texts above 128 KiB. The others wait.",
         InKubernetes = "The Go scheduler interrupts long work.",
     };
 

@@ -18,6 +18,7 @@ internal sealed class AuditBacklog : IAuditBacklog
 
     public static readonly Limit Waiting = new("waiting-audit-events-per-user", MaxWaiting, "events")
     {
+        IsForTenants = true,
         Rule = "The events that wait for a blocking audit backend. Once those of all users take 64 MiB, a user may have only"
             + " one. Further requests get 429. Administrators and the control plane are exempt.",
         InKubernetes = "No limit.",

@@ -11,6 +11,7 @@ internal sealed class ForwardingPace(TimeProvider time)
 
     public static readonly Limit Starts = new("forwarding-rate-per-user", PerSecond, "requests per second")
     {
+        IsForTenants = true,
         Rule = "The requests of one user to aggregated APIs, kubelets and proxies, for each API server. The others wait. "
             + "Administrators and the control plane are exempt.",
         InKubernetes = "Only priority and fairness limits requests.",

@@ -14,12 +14,14 @@ public sealed class RequestShares
 {
     public static readonly Limit Pending = new("requests-per-user", ApiLimits.UserRequests, "requests")
     {
+        IsForTenants = true,
         Rule = "The requests of one user that are not complete, streams included. More get 429. Administrators are exempt.",
         InKubernetes = "Only priority and fairness limits requests.",
     };
 
     public static readonly Limit Streams = new("streams-per-user", ApiLimits.UserStreams, "streams")
     {
+        IsForTenants = true,
         Rule = "The watches, logs and sessions of one user. A watch counts as ten more for each 128 characters of its label "
             + "selector, and each 512 of its field selector. More get 429. Administrators are exempt.",
         InKubernetes = "No limit.",
@@ -27,6 +29,7 @@ public sealed class RequestShares
 
     public static readonly Limit Bodies = new("request-memory-per-user", ApiLimits.UserBodyBytes, "bytes")
     {
+        IsForTenants = true,
         Rule = "The bodies of one user that are being received or worked on. A custom object, or one that goes to a webhook,"
             + " counts with the memory of its copies. More get 429. Administrators are exempt.",
         InKubernetes = "Each body is limited to 3 MiB, as here.",
@@ -34,6 +37,7 @@ public sealed class RequestShares
 
     public static readonly Limit Forwarded = new("forwarded-requests", ApiLimits.ForwardedRequests, "requests")
     {
+        IsForTenants = true,
         Rule = "The requests of all users that are being forwarded to kubelets, pods and aggregated APIs. A user may have a "
             + "quarter of what is free. More get 429. Administrators are exempt.",
         InKubernetes = "No limit.",
@@ -41,6 +45,7 @@ public sealed class RequestShares
 
     public static readonly Limit Encodings = new("large-events-per-user", ApiLimits.UserEncodings, "events")
     {
+        IsForTenants = true,
         Rule = "The events above 63 KiB that the watches of one user are sending as protobuf, tables or metadata. The others"
             + " wait.",
         InKubernetes = "No limit.",

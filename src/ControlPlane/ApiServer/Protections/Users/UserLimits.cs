@@ -17,6 +17,7 @@ internal sealed class UserLimits(TimeProvider time)
 {
     public static readonly Limit Seats = new("seats-per-user", 0, "seats")
     {
+        IsForTenants = true,
         Amount = "a quarter of the server's seats",
         Rule = "One user's part of the seats in each priority level, parked requests included. Further requests wait in "
             + "their queue, and get 429 after 15 seconds.",

@@ -12,6 +12,7 @@ internal sealed class WebhookWaits(TimeProvider time)
 {
     public static readonly Limit Calls = new("webhook-calls-without-seats", 1000, "calls")
     {
+        IsForTenants = true,
         Rule = "Writes of components give up their seats after waiting a second for an admission webhook. Each call can need"
             + " a socket, so a namespace may have a quarter of what is free. Further ones keep their seats.",
         InKubernetes = "A request keeps its seats while it waits for a webhook.",

@@ -11,6 +11,7 @@ internal sealed class WriteTurns(int processors, TimeProvider time)
 {
     public static readonly Limit Running = new("running-writes-per-user", 8, "writes")
     {
+        IsForTenants = true,
         Amount = "for each processor, 8 small writes and one above 16 KiB; for every two processors, one above 48 KiB",
         Rule = "The writes of one user in one namespace that run at the same time. The others wait; a turn takes at most a "
             + "quarter of a second, or a second for a large write. Administrators and components are exempt.",

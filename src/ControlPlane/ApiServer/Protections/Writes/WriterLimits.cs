@@ -15,6 +15,7 @@ internal sealed class WriterLimits(Limit limit, string subject, int bytes, int v
 {
     public static readonly Limit OfPods = new("size-of-a-pod", ApiLimits.PodBytes, "bytes")
     {
+        IsForTenants = true,
         Amount = "1 MiB and 145,000 values",
         Rule = "A pod, so that its status and its deletion can always be stored. Only its status may exceed this. More "
             + "gets 413.",
@@ -34,7 +35,7 @@ internal sealed class WriterLimits(Limit limit, string subject, int bytes, int v
     private static readonly (Func<RequestContext, bool> AppliesTo, WriterLimits Limits)[] All =
     [
         // A pod that cannot grow could not be evicted, and would keep showing an address that another pod has.
-        (c => c is { Resource: { Group: "", Resource: "pods" }, Subresource: not ("status" or "binding") },
+        (c => c is { IsStrict: true, Resource: { Group: "", Resource: "pods" }, Subresource: not ("status" or "binding") },
             new(OfPods, "a pod", ApiLimits.PodBytes, ApiLimits.PodValues)),
         // Others cordon a node, and add taints and conditions. Without that room, their writes would drop the managedFields.
         (c => !FieldTracking.MayResetOwners(c),

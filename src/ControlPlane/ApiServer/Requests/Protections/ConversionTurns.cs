@@ -11,6 +11,7 @@ internal static class ConversionTurns
 
     private static readonly Limit Conversions = new("conversions-per-namespace", SmallAtOnce, "objects")
     {
+        IsForTenants = true,
         Amount = "128 KiB or one object, and 32 single objects of up to 32 KiB",
         Rule = "What the reads of a namespace convert with a webhook at the same time, for each resource and version. The "
             + "others wait for up to 30 seconds, and then get 504.",

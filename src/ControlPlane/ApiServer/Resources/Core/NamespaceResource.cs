@@ -93,7 +93,7 @@ public sealed class NamespaceStrategy : DefaultingStrategy<Namespace>
 
     protected override void Validate(RequestContext c, Namespace obj, FieldErrors errors)
     {
-        if (c.IsStrict)
+        if (c.HasGuards)
             NamespaceAnnotations.Check(obj, errors);
         foreach (string finalizer in obj.Spec?.Finalizers ?? [])
         {

@@ -18,6 +18,7 @@ internal sealed class CollectorGuard : ICollectorGuard
 {
     private static readonly Limit Backlog = new("collector-backlog-per-group", 100_000, "objects")
     {
+        IsForTenants = true,
         Rule = "The objects that wait for the garbage collector's one worker for an aggregated API group. The queue is cleaned up at twice "
             + "this length. If more remain, the resource is not watched for 5 minutes.",
         InKubernetes = "No limit. All groups share the workers, so a server that hangs can occupy all of them.",

@@ -38,6 +38,7 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
 {
     public static readonly Limit WaitForGroup = new("orphaning-wait-for-group", 60, "seconds")
     {
+        IsForTenants = true,
         Rule = "How long an API group that cannot be listed delays orphaning deletions, counted from its first failure or the start of the "
             + "leader. They wait without a limit if the owner belongs to that aggregated group or is known to have dependents there.",
         InKubernetes = "Orphaning does not wait. Dependents that the garbage collector has not seen yet are deleted.",
@@ -48,6 +49,7 @@ internal sealed class DependentSearch(KubeClient client, ResourceMonitors monito
 
     private static readonly Limit ListTime = new("orphaning-list-time", 15, "seconds")
     {
+        IsForTenants = true,
         Amount = "15 seconds for a resource, and a minute for a group",
         Rule = "The time that an aggregated API server has to list its objects before an orphaning deletion. After it, the group counts as "
             + "one that cannot be listed.",

@@ -11,6 +11,7 @@ internal sealed class GroupQueue
 
     private static readonly Limit Handover = new("collector-handovers-per-group", 10_000, "objects")
     {
+        IsForTenants = true,
         Rule = "The length of an aggregated API group's queue up to which other workers of the garbage collector hand objects over to it. "
             + "A namespace with fewer than 1,000 objects in it can add more, up to five times this. Others are tried again after a minute.",
         InKubernetes = "No limit. All groups share one queue.",

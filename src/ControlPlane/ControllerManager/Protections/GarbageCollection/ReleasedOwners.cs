@@ -11,6 +11,7 @@ internal sealed class ReleasedOwners
 {
     private static readonly Limit Remembered = new("remembered-orphaning-owners", RecentOwners.Size, "owners")
     {
+        IsForTenants = true,
         Amount = "5,000 namespaced and 5,000 cluster-scoped owners",
         Rule = "The owners whose orphaning deletion ended while an API group could not be listed. Dependents of them that the garbage "
             + "collector sees later are still orphaned. Beyond the limit, or after a change of the leader, they are deleted.",

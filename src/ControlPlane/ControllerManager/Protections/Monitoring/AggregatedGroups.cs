@@ -16,6 +16,7 @@ internal sealed class AggregatedGroups(TimeProvider time, ILogger log) : IMonito
 
     private static readonly Limit Resources = new("collected-resources-per-group", MaxResources, "resources")
     {
+        IsForTenants = true,
         Rule = "The resources of one aggregated API group that the garbage collector watches. Objects of others are not collected.",
         InKubernetes = "No limit.",
     };

@@ -17,6 +17,7 @@ internal sealed class GroupLimits(MetadataBudget held, MetadataBudget arriving, 
 
     private static readonly Limit ObjectSize = new("aggregated-object-metadata", 64 * 1024, "bytes")
     {
+        IsForTenants = true,
         Rule = "The metadata of one aggregated object in the controller manager: about 80 owners. A larger object is counted and logged, "
             + "but not garbage-collected, and orphaning deletions of its owners do not end.",
         InKubernetes = "No limit.",
@@ -24,6 +25,7 @@ internal sealed class GroupLimits(MetadataBudget held, MetadataBudget arriving, 
 
     private static readonly Limit NameLength = new("aggregated-object-name", 1024, "characters")
     {
+        IsForTenants = true,
         Amount = "1,024 characters, or 128 for a uid",
         Rule = "The name of an aggregated object in the controller manager, and the names and uids of its owners. The object is counted "
             + "and logged, but not garbage-collected, and its own deletion needs `--cascade=background`. If its own uid or namespace is "

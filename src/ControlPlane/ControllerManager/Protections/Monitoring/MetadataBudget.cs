@@ -18,6 +18,7 @@ internal sealed class MetadataBudget(long max = MetadataBudget.DefaultLimit, Lim
 
     private static readonly Limit OfGroup = new("metadata-per-aggregated-group", DefaultLimit, "bytes")
     {
+        IsForTenants = true,
         Rule = "The metadata of an aggregated API group in the garbage collector, and in the quota controller: about 80,000 objects. "
             + "Beyond it, the resource is not watched for 5 minutes. Further objects are neither collected nor counted, and foreground "
             + "deletions do not wait for them.",

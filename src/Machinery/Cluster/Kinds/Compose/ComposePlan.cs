@@ -26,6 +26,7 @@ internal sealed class ComposePlan(ClusterSpec spec) : LocalPlan(spec)
     {
         if (Layout.Component.All.FirstOrDefault(c => c.Differs(Spec, other)) is { } component)
             throw new ClusterException($"{component.Option}, --node-cpu and --node-memory cannot be changed in a cluster in containers");
+        other = other with { MultiTenant = Spec.MultiTenant };
         if (other with { ConsolePort = Spec.ConsolePort, RegistryMirrors = Spec.RegistryMirrors, Disabled = Spec.Disabled } != Spec)
             throw new ClusterException("the profile and the network of a cluster in containers cannot be changed; "
                 + "stop it with `docker compose down` and the old profile, which keeps its data, "

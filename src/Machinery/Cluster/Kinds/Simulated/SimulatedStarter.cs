@@ -71,7 +71,7 @@ internal sealed class SimulatedStarter(LocalCluster cluster, Progress progress, 
         {
             var isOutdated = process.Spec.Kind == ProcessKind.Console
                 ? hasMoved || saved.ConsolePort != _spec.ConsolePort
-                : before != _spec.Simulation || saved.Nodes != _spec.Nodes;
+                : before != _spec.Simulation || saved.Nodes != _spec.Nodes || saved.MultiTenant != _spec.MultiTenant;
             if (isOutdated) await process.StopAsync(cancellationToken).ConfigureAwait(false);
         }
 

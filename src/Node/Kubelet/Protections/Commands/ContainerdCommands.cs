@@ -18,7 +18,7 @@ namespace MiniKube.Node.Kubelet.Protections.Commands;
 /// as long as any process of the pod holds the pipe, and Exec cannot kill a command. Other runtimes get ExecSync.</summary>
 /// <param name="folder">Where the pipes of a pod are created, given its UID. The runtime must see the same folder.</param>
 public sealed class ContainerdCommands(
-    GrpcChannel channel, IContainerRuntime runtime, StartQueue queue, Func<string, string> folder, TimeProvider time) : IContainerCommands
+    GrpcChannel channel, IContainerRuntime runtime, StartQueue? queue, Func<string, string> folder, TimeProvider time) : IContainerCommands
 {
     private const string ProcessType = "types.containerd.io/opencontainers/runtime-spec/1/Process";
     private const uint SigKill = 9;
@@ -60,7 +60,8 @@ public sealed class ContainerdCommands(
         Task<WaitResponse>? exit = null;
         try
         {
-            await queue.CommandAsync(pod, () => CreateAsync(process, command, pipe.Path, timeout, cancellationToken), cancellationToken);
+            Task PrepareAsync() => CreateAsync(process, command, pipe.Path, timeout, cancellationToken);
+            await (queue?.CommandAsync(pod, PrepareAsync, cancellationToken) ?? PrepareAsync());
             await Call(_tasks.StartAsync(process, Options(timeout, cancellationToken)), cancellationToken);
             output = pipe.ReadAsync(IContainerCommands.MaxOutput, stopReading.Token);
             exit = Call(_tasks.WaitAsync(process, Options(timeout, cancellationToken)), cancellationToken);

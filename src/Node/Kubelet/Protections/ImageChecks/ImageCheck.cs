@@ -17,6 +17,7 @@ public sealed class ImageCheck(IImageContents contents, KubeletPaths paths) : IP
 
     public static readonly Limit UserFiles = new("image-user-files", MaxBytes, "bytes")
     {
+        IsForTenants = true,
         Rule = "The files /etc/passwd and /etc/group of an image, which containerd reads into memory. They must be regular files, or "
             + "direct links to such files. Otherwise the container does not start.",
         InKubernetes = "No limit.",

@@ -17,12 +17,14 @@ public sealed class ConfigBudget : IPodGuard
 
     public static readonly Limit OfPod = new("pod-config-bytes", PerPod, "bytes")
     {
+        IsForTenants = true,
         Rule = "The configurations of a pod's containers: environments, arguments and mounts. Above it, the container does not start.",
         InKubernetes = "No limit.",
     };
 
     public static readonly Limit OfNamespace = new("namespace-config-bytes", 4 * PerPod, "bytes")
     {
+        IsForTenants = true,
         Amount = "1/512 of the node's memory, and at least 32 MiB",
         Rule = "The container configurations of a namespace on a node. The first 512 KiB of each pod do not count, and half of what "
             + "other namespaces use does. Above it, the container does not start.",

@@ -12,6 +12,7 @@ public sealed class FinishedPods(long configLimit, long logLimit = FinishedPods.
 
     public static readonly Limit Configs = new("finished-pod-configs", 32 << 20, "bytes")
     {
+        IsForTenants = true,
         Amount = "1/512 of the node's memory, and at least 32 MiB",
         Rule = "The container configurations of a namespace's terminated pods on a node, plus 8 KiB for each sandbox and container. Half "
             + "of what other namespaces use counts. Above it, the oldest pods of the largest namespace lose their containers and logs, "
@@ -21,6 +22,7 @@ public sealed class FinishedPods(long configLimit, long logLimit = FinishedPods.
 
     public static readonly Limit Logs = new("finished-pod-logs", MaxLogBytes, "bytes")
     {
+        IsForTenants = true,
         Rule = "The logs of a namespace's terminated pods with limits for ephemeral storage on a node, except for the last one to "
             + "finish. Above it, the pods with the largest logs lose them and their containers, with the warning LogsRemoved.",
         InKubernetes = "They are kept until the pod is deleted.",

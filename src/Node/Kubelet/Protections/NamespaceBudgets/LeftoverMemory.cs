@@ -12,6 +12,7 @@ public sealed class LeftoverMemory(IPodCgroups cgroups, string cgroupRoot) : IPo
 {
     public static readonly Limit Memory = new("namespace-memory", 32 << 20, "bytes")
     {
+        IsForTenants = true,
         Amount = "the memory limits of the namespace's pods, including the new one, plus 32 MiB",
         Rule = "The memory of a namespace on a node, including shared memory and tmpfs files that ended pods have left behind (with "
             + "cgroup v2, also pipes), if all its pods have a limit. Above it, new pods wait. Running pods can still grow, so a "

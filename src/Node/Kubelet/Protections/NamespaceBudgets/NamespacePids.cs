@@ -21,6 +21,7 @@ public sealed class NamespacePids(Func<IEnumerable<Pod>> pods, IPodCgroups cgrou
 
     public static readonly Limit OfNamespace = new("namespace-pids", 1024, "processes and threads")
     {
+        IsForTenants = true,
         Amount = "two thirds of node-pids, and at least pod-pids",
         Rule = "The processes and threads of a namespace on a node. At the limit, fork fails, and the event NamespacePidLimit names the "
             + "pod with the most; kubectl exec can still add a process. If several namespaces together use 85% of the node's limit, it "
@@ -31,7 +32,7 @@ public sealed class NamespacePids(Func<IEnumerable<Pod>> pods, IPodCgroups cgrou
 
     public static readonly Limit OfPod = new("pod-pids", 1024, "processes and threads")
     {
-        Amount = "a sixteenth of node-pids, and at least 4,096, or 1,024 if node-pids is below 6,144",
+        Amount = "two thirds of node-pids; with --multi-tenant a sixteenth, and at least 4,096 (1,024 if node-pids is below 6,144)",
         Rule = "The processes and threads of a pod (--pod-max-pids). At the limit, fork fails.",
         InKubernetes = "No limit by default.",
     };
@@ -46,9 +47,13 @@ public sealed class NamespacePids(Func<IEnumerable<Pod>> pods, IPodCgroups cgrou
     private bool _isNodeShort;
     private HashSet<string> _warned = [];
 
+    /// <summary>If false, a namespace has no limit of its own, and only a shortage of the whole node is reported.</summary>
+    public bool MultiTenant { get; init; } = true;
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        cgroups.LimitNamespaces(cgroupRoot, _limit);
+        // The limit of an earlier kubelet may still be set.
+        cgroups.LimitNamespaces(cgroupRoot, MultiTenant ? _limit : limits.AllPods);
         using var timer = new PeriodicTimer(Period, time);
         while (await timer.WaitForNextTickAsync(cancellationToken)) Check();
     }
@@ -57,14 +62,14 @@ public sealed class NamespacePids(Func<IEnumerable<Pod>> pods, IPodCgroups cgrou
     {
         if (_lastShortage is { } last && time.GetElapsedTime(last) > LoweredFor) SetLimit(limits.OneNamespace, null);
         var total = Tasks(CgroupPath.Kubepods(cgroupRoot));
-        var used = (total < _limit * NearlyFull ? [] : pods()).Select(p => p.Namespace).Distinct()
+        var used = (!MultiTenant || total < _limit * NearlyFull ? [] : pods()).Select(p => p.Namespace).Distinct()
             .ToDictionary(ns => ns, ns => Tasks(CgroupPath.ForNamespace(cgroupRoot, ns)));
         var isNodeShort = total > limits.AllPods * PidLimits.UnderPressure;
         if (isNodeShort)
         {
             OfNode.Reached();
             if (!_isNodeShort) WarnOfNode();
-            SetLimit(Math.Min(_limit, limits.FairShare(used.Values)), time.GetTimestamp());
+            if (MultiTenant) SetLimit(Math.Min(_limit, limits.FairShare(used.Values)), time.GetTimestamp());
         }
 
         var full = used.Where(ns => ns.Value >= _limit * NearlyFull).Select(ns => ns.Key).ToHashSet();

@@ -14,6 +14,7 @@ public sealed class ProjectedMemory(KubeletPaths paths) : IProjectedStorage
     /// <summary>An object holds 1 MiB, but a pod can project it thousands of times, and these files are in memory.</summary>
     public static readonly Limit OfPod = new("pod-projected-bytes", 128 << 20, "bytes")
     {
+        IsForTenants = true,
         Rule = "The configMap, secret, downwardAPI and projected volumes of a pod, each at its peak size, including replaced files that "
             + "are still open. The last accepted update comes on top. Above it, new volumes are not mounted, and existing ones are not "
             + "updated, except for tokens. An event reports this.",
@@ -22,6 +23,7 @@ public sealed class ProjectedMemory(KubeletPaths paths) : IProjectedStorage
 
     public static readonly Limit OfNamespace = new("namespace-projected-bytes", 256 << 20, "bytes")
     {
+        IsForTenants = true,
         Rule = "The configMap, secret, downwardAPI and projected volumes of a namespace on a node. The first 2 MiB of each pod do not "
             + "count. Half of what other namespaces use is added. Above it, new volumes are not mounted, and existing ones are not "
             + "updated, except for tokens.",
@@ -30,6 +32,7 @@ public sealed class ProjectedMemory(KubeletPaths paths) : IProjectedStorage
 
     public static readonly Limit OfDeletedPods = new("leftover-projected-bytes", 32 << 20, "bytes")
     {
+        IsForTenants = true,
         Rule = "The files of a namespace's configMap, secret, downwardAPI and projected volumes that are still open on a node after "
             + "their pod has ended, with at least 1 MiB for each pod. Above it, such volumes of the namespace are neither mounted nor "
             + "updated, except for tokens.",
@@ -48,6 +51,9 @@ public sealed class ProjectedMemory(KubeletPaths paths) : IProjectedStorage
 
     private readonly Lock _gate = new();
 
+    /// <summary>If false, nothing is refused.</summary>
+    public bool MultiTenant { get; init; } = true;
+
     public PodBudget Budget { get; init; } = new(Limits, guaranteed: 2 << 20, OfPod.Max, OfNamespace.Max);
 
     /// <summary>The file systems whose volumes have all been removed. A pod may have passed open files to another one.</summary>
@@ -55,7 +61,7 @@ public sealed class ProjectedMemory(KubeletPaths paths) : IProjectedStorage
 
     public void CheckSize(long bytes)
     {
-        if (bytes > OfPod.Max) throw new VolumeException(Limits.RefusePod(OfPod.Max));
+        if (MultiTenant && bytes > OfPod.Max) throw new VolumeException(Limits.RefusePod(OfPod.Max));
     }
 
     /// <summary>Reserves room for a new version of a volume, and mounts or grows the pod's tmpfs.</summary>
@@ -66,12 +72,7 @@ public sealed class ProjectedMemory(KubeletPaths paths) : IProjectedStorage
         lock (_gate)
         {
             ReleaseLeftovers();
-            var left = Leftovers.Where(l => Owner(l).Namespace == context.Pod.Namespace);
-            if (left.Sum(l => Math.Max(UsedBytes(l), MinLeftoverBytes)) > OfDeletedPods.Max)
-                throw new VolumeException(
-                    OfDeletedPods.Refuse("too many files from the volumes of deleted pods of this namespace are still open"));
-            if (Budget.Reserve(context.Pod, context.Source.Name, bytes, UsedBytes(tmpfs)) is { } problem)
-                throw new VolumeException(problem);
+            if (MultiTenant) Reserve(context, tmpfs, bytes);
             if (Path.GetDirectoryName(folder) != tmpfs) return;
             Leftovers.Remove(tmpfs);
         }
@@ -93,6 +94,15 @@ public sealed class ProjectedMemory(KubeletPaths paths) : IProjectedStorage
             else if (IsEmpty(tmpfs)) Leftovers.Add(tmpfs);
             ReleaseLeftovers();
         }
+    }
+
+    private void Reserve(VolumeContext context, string tmpfs, long bytes)
+    {
+        var left = Leftovers.Where(l => Owner(l).Namespace == context.Pod.Namespace);
+        if (left.Sum(l => Math.Max(UsedBytes(l), MinLeftoverBytes)) > OfDeletedPods.Max)
+            throw new VolumeException(
+                OfDeletedPods.Refuse("too many files from the volumes of deleted pods of this namespace are still open"));
+        if (Budget.Reserve(context.Pod, context.Source.Name, bytes, UsedBytes(tmpfs)) is { } problem) throw new VolumeException(problem);
     }
 
     private void ReleaseLeftovers()

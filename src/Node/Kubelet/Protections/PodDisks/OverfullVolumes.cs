@@ -17,6 +17,7 @@ public sealed class OverfullVolumes(PodManager pods, VolumeManager volumes, ISto
 {
     public static readonly Limit Size = new("local-volume-size", 0, "bytes")
     {
+        IsForTenants = true,
         Amount = "the size of its claim",
         Rule = "What pods write to a local volume that is a folder, while less than a fifth of its disk and less than 20 GiB are free, "
             + "or less than 4/3 of an eviction threshold in percent. "

@@ -14,6 +14,7 @@ public sealed class PodDiskGuard(KubeletPaths paths, IEventRecorder events, Func
 {
     public static readonly Limit Size = new("pod-disk", 16 << 20, "bytes")
     {
+        IsForTenants = true,
         Amount = "the pod's limit, plus an eighth and 16 MiB",
         Rule = "If all containers of a pod have a limit for ephemeral storage, their writable layers and emptyDir volumes are on a file "
             + "system of this size, with an inode for each 4 KiB. A pod that exceeds its limit is evicted, but a fast writer gets "
@@ -23,6 +24,7 @@ public sealed class PodDiskGuard(KubeletPaths paths, IEventRecorder events, Func
 
     public static readonly Limit Leftovers = new("disks-of-deleted-pods", 256, "disks")
     {
+        IsForTenants = true,
         Rule = "The disks of a namespace's finished pods that are still open or mounted on a node. Above it, its new pods with limits "
             + "for ephemeral storage wait. They also wait until the disk of a pod that was deleted by force has been removed.",
         InKubernetes = "Pods have no disks of their own.",
@@ -36,6 +38,9 @@ public sealed class PodDiskGuard(KubeletPaths paths, IEventRecorder events, Func
 
     private readonly Lock _gate = new();
     private Task<string?>? _probe;
+
+    /// <summary>If false, no new pod gets a disk. A pod that already has one keeps it.</summary>
+    public bool MultiTenant { get; init; } = true;
 
     /// <summary>Returns the pods that are gone from the API server, but not yet from this node.</summary>
     public Func<IEnumerable<Pod>> RemovedPods { get; init; } = () => [];
@@ -70,6 +75,7 @@ public sealed class PodDiskGuard(KubeletPaths paths, IEventRecorder events, Func
         var (folder, disk) = (paths.Pod(pod.Uid), paths.PodDisk(pod.Uid));
         if (LimitOf(pod) is not { } limit || Posix.IsMountPoint(disk)) return;
         var isNew = !Directory.Exists(disk);
+        if (isNew && !MultiTenant) return;
         // The pod has started without a disk, for example under an older kubelet.
         if (isNew && Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()) return;
         try

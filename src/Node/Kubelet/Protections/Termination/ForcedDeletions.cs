@@ -11,6 +11,7 @@ public sealed class ForcedDeletions : IPodGuard
 {
     public static readonly Limit Grace = new("grace-after-forced-deletion", 30, "seconds")
     {
+        IsForTenants = true,
         Rule = "The grace period of a pod that was deleted by force, if the kubelet did not see its deletionTimestamp. It is 2 seconds "
             + "if all its containers have a limit for ephemeral storage.",
         InKubernetes = "The pod's own grace period applies.",

@@ -11,6 +11,7 @@ public sealed class OverduePods(IPodCgroups cgroups, string cgroupRoot, IEventRe
 {
     public static readonly Limit Overdue = new("time-after-grace-period", 8, "seconds")
     {
+        IsForTenants = true,
         Rule = "The time that hooks and sidecars have to stop after a pod's grace period, when no quota counts the pod any more. Then "
             + "the kubelet kills its processes, even if the runtime is blocked.",
         InKubernetes = "The kubelet waits for the runtime.",

@@ -11,6 +11,7 @@ public sealed class LookupTurns(IRuntimeLookup inner) : IRuntimeLookup
 {
     public static readonly Limit Lookups = new("runtime-lookups", 4, "lookups")
     {
+        IsForTenants = true,
         Rule = "The requests for logs, exec, attach and port-forward of one namespace for which a kubelet looks up the container at the "
             + "same time; one for each pod. The others wait.",
         InKubernetes = "No limit.",

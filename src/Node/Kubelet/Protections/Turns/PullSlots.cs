@@ -11,6 +11,7 @@ public sealed class PullSlots : IPullSlots
 
     public static readonly Limit Pulls = new("image-pulls", PerNamespace, "pulls")
     {
+        IsForTenants = true,
         Rule = "The images of one namespace that a node pulls at the same time. Each namespace has one slot of its own, and all share 6 "
             + "more. The others wait, and the namespace with the fewest pulls goes first.",
         InKubernetes = "One pull at a time by default, for the whole node.",

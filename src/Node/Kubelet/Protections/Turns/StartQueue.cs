@@ -14,6 +14,7 @@ public sealed class StartQueue(int width, TimeProvider time)
 
     public static readonly Limit Sandboxes = new("sandbox-starts", 2, "sandboxes")
     {
+        IsForTenants = true,
         Amount = "as many as the node has CPUs, and at least 2",
         Rule = "The sandboxes of one namespace that a node starts at the same time. All namespaces together get three times as many. The "
             + "others wait. A start that takes over 10 seconds stops counting.",
@@ -22,6 +23,7 @@ public sealed class StartQueue(int width, TimeProvider time)
 
     public static readonly Limit Containers = new("container-starts", 2, "containers")
     {
+        IsForTenants = true,
         Amount = "as many as the node has CPUs, and at least 2",
         Rule = "The containers of one namespace that a node starts at the same time. All namespaces together get three times as many. "
             + "The others wait. A start that takes over 10 seconds stops counting.",
@@ -30,6 +32,7 @@ public sealed class StartQueue(int width, TimeProvider time)
 
     public static readonly Limit Commands = new("probe-command-starts", 2, "commands")
     {
+        IsForTenants = true,
         Amount = "as many as the node has CPUs, and at least 2",
         Rule = "The commands of exec probes and hooks of one namespace that a node prepares at the same time. All namespaces together "
             + "get three times as many. The others wait. One that takes over a second stops counting.",
@@ -38,6 +41,7 @@ public sealed class StartQueue(int width, TimeProvider time)
 
     public static readonly Limit SubPaths = new("subpath-container-starts", 8, "containers")
     {
+        IsForTenants = true,
         Rule = "The containers with subPaths of one namespace that a node starts at the same time. The others wait. A start that takes "
             + "over 10 seconds stops counting.",
         InKubernetes = "No limit.",

@@ -10,6 +10,7 @@ public static class StatusTurns
     /// <summary>Slows down the writes for a pod whose status a webhook keeps changing.</summary>
     public static readonly Limit Writes = new("pod-status-writes", 20, "writes")
     {
+        IsForTenants = true,
         Amount = "20 writes, then one per second",
         Rule = "The writes of one pod's status by its kubelet. Further ones wait, and only the latest status is written.",
         InKubernetes = "Only the rate of the kubelet's client applies.",

@@ -11,6 +11,7 @@ public sealed class VolumeTurns(IVolumeLifecycle inner, TimeProvider time) : IVo
 {
     public static readonly Limit Operations = new("volume-operations", 1, "volumes")
     {
+        IsForTenants = true,
         Amount = "1 volume",
         Rule = "The volumes of one namespace that a node sets up or removes at the same time. The others wait. One that waits for its "
             + "driver or the API server, or takes over 5 seconds, stops counting.",

@@ -8,6 +8,7 @@ public sealed class DownloadTurn(KeyedConcurrency turns, string ns)
 {
     public static readonly Limit Threads = new("image-download-threads", Math.Max(1, Environment.ProcessorCount / 4), "threads")
     {
+        IsForTenants = true,
         Amount = "one for every four CPUs, and at least one",
         Rule = "The threads that decompress and verify the layers of one namespace on a node, with --registry-config-dir. Other "
             + "downloads wait.",

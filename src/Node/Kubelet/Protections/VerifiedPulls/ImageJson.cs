@@ -14,12 +14,14 @@ public readonly struct ImageJson(JsonElement element)
 
     public static readonly Limit Size = new("image-manifest-bytes", MaxBytes, "bytes")
     {
+        IsForTenants = true,
         Rule = "A manifest, configuration or token that a registry sends, with --registry-config-dir. Above it, the pull fails.",
         InKubernetes = "The runtime's limit applies.",
     };
 
     public static readonly Limit Tokens = new("image-manifest-tokens", MaxTokens, "JSON tokens")
     {
+        IsForTenants = true,
         Rule = "The manifest or the configuration of an image, with --registry-config-dir. Above it, the pull fails.",
         InKubernetes = "No limit.",
     };

@@ -26,6 +26,7 @@ public sealed record ImageManifest(byte[] Config, IReadOnlyList<Layer> Layers)
 
     public static readonly Limit LayerCount = new("image-layers", ContainerdSnapshots.MaxLayers, "layers")
     {
+        IsForTenants = true,
         Rule = "The layers of an image. With more, the pull fails, or the container does not start.",
         InKubernetes = "The limit of the runtime's snapshotter applies.",
     };

@@ -23,6 +23,7 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
 
     public static readonly Limit Records = new("image-record-memory", MaxMemory, "bytes")
     {
+        IsForTenants = true,
         Rule = "The estimated memory that containerd needs for the names and configurations of a namespace's images, with "
             + "--registry-config-dir. That is about 250 typical images. Half of what other namespaces use counts, but 2 MiB are always "
             + "accepted. Above it, unused images are removed: first its own, then, unless it exceeds the limit alone, those of others. "
@@ -32,6 +33,7 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
 
     public static readonly Limit DiskReserve = new("image-disk-reserve", 8L << 30, "bytes")
     {
+        IsForTenants = true,
         Amount = "512 MiB, plus half the size of the namespace's layers, up to 8 GiB",
         Rule = "The disk space above the eviction threshold that a pull must leave free, with --registry-config-dir; also up to 500,000 "
             + "files. A layer is charged to the namespace that pulled it first. If there is no unused image to remove, the pull fails.",

@@ -15,12 +15,14 @@ public sealed class LayerCheck
 
     public static readonly Limit Unpacked = new("image-layer-bytes", MaxBytes, "bytes")
     {
+        IsForTenants = true,
         Rule = "The unpacked size of a layer, with --registry-config-dir. Above it, the pull fails.",
         InKubernetes = "No limit.",
     };
 
     public static readonly Limit Entries = new("image-layer-files", MaxEntries, "files")
     {
+        IsForTenants = true,
         Rule = "The files of a layer, with --registry-config-dir; fewer if they have long names or many attributes. An extended header "
             + "can have 64 KiB. Above it, the pull fails.",
         InKubernetes = "No limit.",

@@ -11,6 +11,7 @@ public sealed class PullMemory(long limit = PullMemory.MaxBytes)
 
     public static readonly Limit Memory = new("image-pull-memory", MaxBytes, "bytes")
     {
+        IsForTenants = true,
         Rule = "The estimated memory for decompressing and unpacking the layers that a node pulls, with --registry-config-dir. Above it, "
             + "the pulls of namespaces that use more than an equal share fail, and are retried after a back-off.",
         InKubernetes = "No limit.",

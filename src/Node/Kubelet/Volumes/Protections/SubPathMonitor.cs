@@ -8,10 +8,11 @@ namespace MiniKube.Node.Kubelet.Volumes.Protections;
 /// <summary>Limits how much of the node's mount table is taken by subPaths. The table is read for every container start and lists their
 /// current paths, so a pod can make it arbitrarily large by moving a mounted folder into a deep one. Reading it then blocks all mounts,
 /// so the paths are measured through file descriptors, for which the kernel stops at 4 KiB. Thread-safe.</summary>
-public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogger log)
+public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogger log) : ISubPathMounter
 {
     public static readonly Limit Paths = new("subpath-bytes", 1024 * 1024, "bytes")
     {
+        IsForTenants = true,
         Rule = "The subPaths of a namespace's starting containers on a node, as paths of at most 4 KiB each, which is about 2,000 "
             + "subPaths. Half of what other namespaces use counts, but 8 KiB are always accepted. Further containers wait. If a subPath "
             + "is moved into a much deeper folder during a start, these starts fail, and the namespace cannot use subPaths on the node "
@@ -33,6 +34,12 @@ public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogge
     private readonly SharedBudget<string> _budget =
         new(Paths, (held, total, amount, max) => held + amount <= Guaranteed || Share.HalfOfOthers(held, total, amount, max));
     private readonly List<(string Namespace, long Since)> _suspended = [];
+
+    /// <summary>If false, no path is measured.</summary>
+    public bool MultiTenant { get; init; } = true;
+
+    public Task<SubPathMounts> BeginAsync(Pod pod, Container container, CancellationToken cancellationToken) =>
+        Task.FromResult(Begin(pod, container.Name));
 
     public SubPathMounts Begin(Pod pod, string container, IDisposable? turn = null) =>
         new(this, pod.Namespace, paths.SubPaths(pod.Uid, container), container, log) { Turn = turn };
@@ -77,6 +84,7 @@ public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogge
     /// <exception cref="ContainerConfigException">It must not be mounted.</exception>
     internal void Watch(string ns, string folder, Inode inode)
     {
+        if (!MultiTenant) return;
         lock (_gate)
         {
             _suspended.RemoveAll(s => time.GetElapsedTime(s.Since) >= Suspension);

@@ -35,7 +35,7 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
         var device = type.DeviceOf(context.Source);
         using var alone = await _locks.EnterAsync(device, cancellationToken);
         var known = records.Find(context.Pod.Uid, context.Source.Name);
-        context = context with { MayBeInUse = known is not null };
+        context = context with { MayBeInUse = known is { IsNew: false } };
         var record = known ?? new VolumeRecord
         {
             PodUid = context.Pod.Uid,
@@ -43,6 +43,7 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
             Source = context.Source,
             Type = type.Name,
             Device = device,
+            IsNew = true,
         };
         if (known is null && Related(record).Select(other => Conflict(record, other)).FirstOrDefault(c => c is not null) is { } conflict)
             throw Failure("MountVolume.SetUp", record, new VolumeException(conflict));
@@ -106,7 +107,11 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
         try
         {
             if (!isStage)
-                return record with { Mounted = await type.PublishAsync(context, cancellationToken), Phase = VolumePhase.Published };
+            {
+                var mounted = await type.PublishAsync(context, cancellationToken);
+                return record with { Mounted = mounted, Phase = VolumePhase.Published, IsNew = false };
+            }
+
             if (record.Device is not null) await type.StageAsync(context, cancellationToken);
             return record with { Phase = VolumePhase.Staged };
         }

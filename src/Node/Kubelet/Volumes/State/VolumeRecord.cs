@@ -41,6 +41,9 @@ public sealed record VolumeRecord
     /// <summary>Only known to the process that made the steps, never on disk.</summary>
     public VolumePhase Phase { get; init; }
 
+    /// <summary>Whether this process has begun the volume and not published it yet, so that no container can be using it.</summary>
+    public bool IsNew { get; init; }
+
     /// <summary>What containers mount; null until it is published.</summary>
     public MountedVolume? Mounted { get; init; }
 

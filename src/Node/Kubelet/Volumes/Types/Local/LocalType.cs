@@ -9,6 +9,9 @@ public sealed class LocalType(Func<string, bool> isScarce) : IVolumeType
 {
     public const string TypeName = "kubernetes.io/local-volume";
 
+    /// <summary>Completes the message with which a full volume is refused.</summary>
+    public Func<string, string> Refuse { get; init; } = problem => problem;
+
     public string Name => TypeName;
 
     public bool Handles(ResolvedVolume volume) => volume.Persistent?.Spec?.Local is not null && !volume.IsDiskImage;
@@ -19,7 +22,7 @@ public sealed class LocalType(Func<string, bool> isScarce) : IVolumeType
         var path = HostPathType.Check(source.Persistent!.Spec!.Local!.Path, source.IsBlock ? "BlockDevice" : "Directory");
         if (source.FolderLimit is { } limit && !context.MayBeInUse && isScarce(path)
             && DiskUsage.Of(path, cancellationToken).Bytes is var used && used > limit)
-            throw new VolumeException($"the volume is full: it contains {used} bytes, and its claim requests {limit}");
+            throw new VolumeException(Refuse($"the volume is full: it contains {used} bytes, and its claim requests {limit}"));
         return Task.FromResult(Publish(context, path, cancellationToken));
     }
 
