@@ -185,9 +185,7 @@ public sealed record ClusterSpec
             if (!File.Exists(paths.SpecFile)) return null;
             var json = File.ReadAllText(paths.SpecFile);
             var spec = JsonSerializer.Deserialize(json, ClusterJson.Default.ClusterSpec);
-            return spec?.Kind.Has(ClusterFeatures.RealNodes) == true && Tenancy.IsUnstated(json)
-                ? spec with { MultiTenant = true }
-                : spec;
+            return spec is not null && Tenancy.IsUnstated(json) ? spec with { MultiTenant = spec.Plan.WasMultiTenant } : spec;
         }
         catch (UnauthorizedAccessException)
         {

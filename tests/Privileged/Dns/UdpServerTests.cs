@@ -17,7 +17,7 @@ public sealed class UdpServerTests : ILogger
     {
         using var forwarder = new Forwarder([], new NameServerClient(), TimeProvider.System, this);
         var metrics = new DnsMetrics(new MetricRegistry(), 53);
-        var handler = new QueryHandler(() => SmallCluster.Records, forwarder, metrics, TimeProvider.System);
+        var handler = new QueryHandler(() => SmallCluster.Records, forwarder, metrics, TimeProvider.System) { MultiTenant = true };
         using var server = new UdpServer(handler, TimeProvider.System, this);
         var address = server.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(5));

@@ -132,11 +132,9 @@ public sealed class ClusterLayoutTests
     }
 
     [Fact]
-    public void Load_balancer_has_room_for_others_when_one_client_opens_all_the_connections_it_can()
+    public void Load_balancer_closes_half_closed_connections()
     {
         var config = LoadBalancerProcess.Config(new ClusterSpec());
         Assert.Contains("timeout client-fin 10s", config, StringComparison.Ordinal);
-        Assert.Contains("acl greedy sc0_conn_cur gt 1000", config, StringComparison.Ordinal);
-        Assert.Contains("track-sc0 src table pods if { src_port lt 32768 }", config, StringComparison.Ordinal);
     }
 }

@@ -13,17 +13,20 @@ using static MiniKube.ControllerManager.Tests.Scenario;
 
 namespace MiniKube.ControllerManager.Tests;
 
-/// <summary>With <c>--protections=false</c>, the controllers do what those of Kubernetes do.</summary>
+/// <summary>Without <c>--multi-tenant</c>, the controllers do what those of Kubernetes do.</summary>
 public sealed class ProtectionsFlagTests
 {
     private static readonly ObjectMeta Web = new() { Namespace = "default", Name = "web" };
 
     [Theory]
-    [InlineData("--v=0", "a/1 b/1 a/2", 16 * 1024 * 1024)]
+    [InlineData("--multi-tenant", "a/1 b/1 a/2", 16 * 1024 * 1024)]
+    [InlineData("--protections=true", "a/1 b/1 a/2", 16 * 1024 * 1024)]
+    [InlineData("--v=0", "a/1 a/2 b/1", int.MaxValue)]
+    [InlineData("--multi-tenant --protections=false", "a/1 a/2 b/1", int.MaxValue)]
     [InlineData("--protections=false", "a/1 a/2 b/1", int.MaxValue)]
     public async Task The_flag_selects_the_order_of_work_and_the_size_of_responses(string flag, string order, int responseBytes)
     {
-        var policy = FlagBinder.Bind<ControllerManagerOptions>("mk-controller-manager", [flag], "MK_TEST").Options!.Process.Policy;
+        var policy = FlagBinder.Bind<ControllerManagerOptions>("mk-controller-manager", flag.Split(' '), "MK_TEST").Options!.Process.Policy;
         var time = new FakeTimeProvider();
         var queue = new WorkQueue<string>(policy.NewQueueOrder(key => key[..1], time), time);
 

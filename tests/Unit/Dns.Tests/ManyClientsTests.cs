@@ -17,7 +17,10 @@ public sealed class ManyClientsTests : INameServerClient, IDisposable
     public ManyClientsTests()
     {
         _forwarder = new Forwarder([new(IPAddress.Loopback, 53)], this, TimeProvider.System, NullLogger.Instance);
-        _handler = new QueryHandler(() => SmallCluster.Records, _forwarder, new DnsMetrics(new MetricRegistry(), 53), TimeProvider.System);
+        _handler = new QueryHandler(() => SmallCluster.Records, _forwarder, new DnsMetrics(new MetricRegistry(), 53), TimeProvider.System)
+        {
+            MultiTenant = true,
+        };
     }
 
     [Fact]

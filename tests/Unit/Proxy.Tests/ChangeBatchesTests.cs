@@ -24,7 +24,7 @@ public sealed class ChangeBatchesTests
     public async Task A_small_change_is_in_the_first_of_the_small_writes_of_a_large_one(bool usesNftables, int? affinity)
     {
         var kernel = new Scripts();
-        var rules = new FamilyRules(ClusterCidr, usesNftables, kernel);
+        var rules = new FamilyRules(ClusterCidr, usesNftables, kernel) { Batches = new() };
         await rules.ApplyAsync([], [], 40000, _ => { }, default);
         ServicePortState[] wanted =
             [.. Of("a", "large", 150, 10).Select(p => p with { AffinitySeconds = affinity }), .. Of("b", "small", 1, 1, "10.96.0.77")];

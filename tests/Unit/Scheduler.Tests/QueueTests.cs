@@ -9,7 +9,7 @@ namespace MiniKube.Scheduler.Tests;
 
 public sealed class QueueTests : IDisposable
 {
-    private readonly World _world = new();
+    private readonly World _world = new(new() { Queue = new() { MultiTenant = true } });
 
     private SchedulingQueue Queue => _world.Queue;
 

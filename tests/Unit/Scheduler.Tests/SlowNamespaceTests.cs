@@ -10,7 +10,7 @@ namespace MiniKube.Scheduler.Tests;
 /// <summary>The writes in the namespace <c>slow</c> wait for a webhook.</summary>
 public sealed class SlowNamespaceTests : IDisposable
 {
-    private readonly World _world = new();
+    private readonly World _world = new(new() { Queue = new() { MultiTenant = true } });
     private readonly CancellationTokenSource _stop = new(TimeSpan.FromMinutes(5));
 
     public void Dispose()

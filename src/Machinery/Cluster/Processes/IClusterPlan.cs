@@ -15,6 +15,9 @@ internal interface IClusterPlan
     /// <summary>Whether the user's KubeletConfiguration cannot change the eviction thresholds, so that an upgrade evicts nothing.</summary>
     bool KeepsThresholds => false;
 
+    /// <summary>Whether a cluster of this kind had the limits for tenants before they became a setting.</summary>
+    bool WasMultiTenant => true;
+
     /// <exception cref="ClusterException">A value is out of range, or not available in this kind.</exception>
     void Validate();
 

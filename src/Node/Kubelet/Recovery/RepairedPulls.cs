@@ -8,6 +8,8 @@ namespace MiniKube.Node.Kubelet.Recovery;
 /// a blob or unpack a layer again if it has a record of it, even though the files are damaged. Thread-safe.</summary>
 public sealed class RepairedPulls(IImagePulls inner, ImageRepair repair) : IImagePulls
 {
+    private const int MaxAttempts = 5;
+
     public Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken) =>
         inner.IsRecordedAsync(image, cancellationToken);
 
@@ -20,13 +22,13 @@ public sealed class RepairedPulls(IImagePulls inner, ImageRepair repair) : IImag
         {
             if (await repair.LayersAsync(cancellationToken) is not { } layers) return await inner.PullAsync(pull, cancellationToken);
             layers.Blobs.RemoveInterruptedDownloads();
-            var image = await PullAsync(pull, layers.Blobs, cancellationToken);
+            var image = await PullAsync(pull, layers, cancellationToken);
             if (await repair.EnsureIntactAsync(image, cancellationToken)) return image;
 
             // A layer is damaged, and containerd has no archive to unpack it from.
             await repair.DiscardDamagedLayerAsync(image, cancellationToken);
             await layers.Blobs.RemoveDamagedAsync(cancellationToken);
-            image = await PullAsync(pull, layers.Blobs, cancellationToken);
+            image = await PullAsync(pull, layers, cancellationToken);
             if (await repair.EnsureIntactAsync(image, cancellationToken)) return image;
             throw new RuntimeException("DataLoss", $"the node's copy of image \"{pull.Name}\" is damaged, and a container still uses it");
         }
@@ -37,17 +39,23 @@ public sealed class RepairedPulls(IImagePulls inner, ImageRepair repair) : IImag
         }
     }
 
-    private async Task<Cri.Image> PullAsync(PullAttempt pull, ContentBlobs blobs, CancellationToken cancellationToken)
+    /// <summary>Tries again for as long as each failure leads to a repair.</summary>
+    private async Task<Cri.Image> PullAsync(PullAttempt pull, UnpackedLayers layers, CancellationToken cancellationToken)
     {
-        try
+        for (var attempt = 1; ; attempt++)
         {
-            return await inner.PullAsync(pull, cancellationToken);
-        }
-        catch (RuntimeException e) when (!e.Message.Contains("failed to resolve reference", StringComparison.Ordinal))
-        {
-            // Checking the blobs takes time, so it is skipped if the registry has refused the name.
-            if (!await blobs.RemoveDamagedAsync(cancellationToken)) throw;
-            return await inner.PullAsync(pull, cancellationToken);
+            try
+            {
+                return await inner.PullAsync(pull, cancellationToken);
+            }
+            catch (RuntimeException e) when (attempt < MaxAttempts && !IsRefusedByRegistry(e))
+            {
+                if (!layers.RestoreFolderNamedIn(e.Message) && !await layers.Blobs.RemoveDamagedAsync(cancellationToken)) throw;
+            }
         }
     }
+
+    /// <summary>Checking the blobs takes time, so a wrong name or password must not cause it.</summary>
+    private static bool IsRefusedByRegistry(RuntimeException error) =>
+        error.Message.Contains("failed to resolve reference", StringComparison.Ordinal);
 }

@@ -97,6 +97,16 @@ internal sealed partial class UnpackedLayers(GrpcChannel channel, ContainerdFold
         }
     }
 
+    /// <summary>Creates the folder of a layer that containerd has missed, so that it can unpack the next one. The check of the image
+    /// then finds the layer empty, and repairs it.</summary>
+    /// <returns>False if the error is about something else.</returns>
+    public bool RestoreFolderNamedIn(string error)
+    {
+        if (MissingFolder().Match(error) is not { Success: true } missing) return false;
+        Directory.CreateDirectory(folder.FilesOf(missing.Groups[1].Value));
+        return true;
+    }
+
     /// <summary>Unpacks a layer again, in place, so that the images and containers that share it stay. The layers below must be intact.
     /// </summary>
     /// <returns>False if the archive is not that of the layer: a manifest can name any.</returns>

@@ -18,7 +18,7 @@ public sealed class StaleEndpointsTests
     [InlineData("""{"metadata":{"labels":{"refused":"true"}},"spec":{"selector":{"app":"other"}}}""", false)]
     public async Task AServiceCannotKeepTheAddressOfADeletedPod(string patch, bool deletes)
     {
-        await using var world = new ControllerWorld();
+        await using var world = new ControllerWorld(Composed.ForTenants);
         world.Api.OnWrite += (type, o) =>
         {
             if (type.Kind != "Service" && o["metadata"]!["labels"]?["refused"] is not null) throw ApiErrors.BadRequest("refused");
@@ -40,7 +40,7 @@ public sealed class StaleEndpointsTests
     [Fact]
     public async Task AServiceThatIsBeingDeletedGetsNewPods()
     {
-        await using var world = new ControllerWorld();
+        await using var world = new ControllerWorld(Composed.ForTenants);
         var metadata = Named("web") with { Finalizers = ["example.com/keep"] };
         var service = await world.CreateAsync(new Service { Metadata = metadata, Spec = new ServiceSpec { Selector = App } });
         await world.CreateAsync(new Pod { Metadata = Named("old"), Spec = Template("v1").Spec });
@@ -58,7 +58,7 @@ public sealed class StaleEndpointsTests
     [InlineData(false)]
     public async Task ASliceThatIsMovedToAnotherServiceIsReplaced(bool isMirrored)
     {
-        await using var world = new ControllerWorld();
+        await using var world = new ControllerWorld(Composed.ForTenants);
         var subset = new EndpointSubset { Addresses = [new() { Ip = "10.0.0.1" }] };
         if (isMirrored) await world.CreateAsync(new Endpoints { Metadata = Named("web"), Subsets = [subset] });
         await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = isMirrored ? null : App } });
@@ -75,7 +75,7 @@ public sealed class StaleEndpointsTests
     [Fact]
     public async Task AMirroredSliceLosesOldAddressesEvenIfItsUpdateIsRefused()
     {
-        await using var world = new ControllerWorld();
+        await using var world = new ControllerWorld(Composed.ForTenants);
         world.Api.OnWrite += (type, o) =>
         {
             if (type.Kind == "EndpointSlice" && o["ports"]?.AsArray().Count > 0) throw ApiErrors.BadRequest("too large");
@@ -91,7 +91,7 @@ public sealed class StaleEndpointsTests
     [Fact]
     public async Task MirroredSlicesAreUpdatedEvenIfNewOnesAreRefused()
     {
-        await using var world = new ControllerWorld();
+        await using var world = new ControllerWorld(Composed.ForTenants);
         world.Api.OnWrite += (_, o) =>
         {
             if ((string?)o["addressType"] == "IPv6") throw ApiErrors.BadRequest("refused");
@@ -109,7 +109,7 @@ public sealed class StaleEndpointsTests
     [InlineData("Endpoints", "FailedToCreateEndpoint")]
     public async Task ARefusedWriteIsReported(string kind, string reason)
     {
-        await using var world = new ControllerWorld();
+        await using var world = new ControllerWorld(Composed.ForTenants);
         world.Api.OnWrite += (type, _) =>
         {
             if (type.Kind == kind) throw ApiErrors.BadRequest("refused");
@@ -123,7 +123,7 @@ public sealed class StaleEndpointsTests
     [InlineData(false)]
     public async Task AnUnwantedSliceThatAFinalizerKeepsLosesItsEndpoints(bool isMirrored)
     {
-        await using var world = new ControllerWorld();
+        await using var world = new ControllerWorld(Composed.ForTenants);
         var managedBy = isMirrored ? MirrorPlan.ManagedBy : EndpointSlicePlan.ManagedBy;
         var labels = new Dictionary<string, string>
         {
@@ -157,7 +157,7 @@ public sealed class StaleEndpointsTests
     [Fact]
     public async Task EndpointsThatAUserWritesBeforeRemovingTheSelectorAreKept()
     {
-        await using var world = new ControllerWorld();
+        await using var world = new ControllerWorld(Composed.ForTenants);
         var service = await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = App } });
         await world.UntilCachedAsync<Endpoints>(_ => true);
         await UntilReconciledAsync(world, "first");
@@ -173,7 +173,7 @@ public sealed class StaleEndpointsTests
     [Fact]
     public async Task EndpointsAreDeletedOnlyAsTheCacheHasThem()
     {
-        await using var world = new ControllerWorld();
+        await using var world = new ControllerWorld(Composed.ForTenants);
         var service = await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = App } });
         await world.UntilCachedAsync<Endpoints>(_ => true);
         var uid = world.All<Endpoints>()[0].Uid;
@@ -188,7 +188,7 @@ public sealed class StaleEndpointsTests
     [Fact]
     public async Task EndpointsOfAUserAreDeletedWithTheirServiceUnlessTheyAreWrittenAfterwards()
     {
-        await using var world = new ControllerWorld(paused: true);
+        await using var world = new ControllerWorld(Composed.ForTenants, paused: true);
         var replaced = await world.CreateAsync(new Service { Metadata = Named("replaced"), Spec = new ServiceSpec() });
         var gone = await world.CreateAsync(new Service { Metadata = Named("gone"), Spec = new ServiceSpec() });
         await world.CreateAsync(new Endpoints { Metadata = Named("gone") });
@@ -209,7 +209,7 @@ public sealed class StaleEndpointsTests
     [Fact]
     public async Task EndpointsOfAUserAreKeptIfTheirServiceIsOnlyMissingFromAList()
     {
-        await using var world = new ControllerWorld();
+        await using var world = new ControllerWorld(Composed.ForTenants);
         await world.CreateAsync(new Endpoints { Metadata = Named("db") });
         var service = await world.CreateAsync(new Service { Metadata = Named("db"), Spec = new ServiceSpec() });
         await UntilReconciledAsync(world, "before");

@@ -19,7 +19,9 @@ internal static class Composed
     public static IController Jobs(ControllerContext context) => Create("job-controller", context);
 
     public static IController Create(string name, ControllerContext context, ControllerManagerOptions? options = null) =>
-        ControllerTable.For(options ?? new ControllerManagerOptions()).Single(e => e.Name == name).Create(context)!;
+        ControllerTable.For(options ?? ForTenants).Single(e => e.Name == name).Create(context)!;
+
+    public static ControllerManagerOptions ForTenants => new() { Process = new() { MultiTenant = true } };
 
     public static ControllerManagerOptions Options(bool protections) => new() { Process = new() { Protections = protections } };
 

@@ -7,8 +7,10 @@ using MiniKube.Machinery.Cluster.Processes;
 namespace MiniKube.Machinery.Cluster.Kinds.Simulated;
 
 /// <summary>The host and the console. Nodes cost little and have no networks, so there can be many more of them, or none.</summary>
-internal sealed class SimulatedPlan(ClusterSpec spec, SimulationSpec simulation) : LocalPlan(spec)
+internal sealed class SimulatedPlan(ClusterSpec spec, SimulationSpec simulation) : LocalPlan(spec), IClusterPlan
 {
+    public bool WasMultiTenant => false;
+
     public override void Validate()
     {
         SpecChecks.Layout(Spec, SimulationSpec.Layout);

@@ -35,7 +35,7 @@ public sealed class CertificateTests
     [Fact]
     public async Task The_requests_of_one_node_do_not_delay_those_of_others()
     {
-        await using var world = new ControllerWorld(paused: true);
+        await using var world = new ControllerWorld(Composed.ForTenants, paused: true);
         var reviewed = new List<string?>();
         world.Api.OnWrite += (kind, o) =>
         {
