@@ -1,4 +1,4 @@
-# A namespace for a tenant that you do not trust. See docs/secure/tenants.md.
+# A namespace for a tenant that you do not trust, in a cluster with --multi-tenant. See docs/secure/tenants.md.
 # To remove a tenant, delete only its namespace: all tenants share the admission policy in this file.
 apiVersion: v1
 kind: Namespace

@@ -56,7 +56,10 @@ public static class SchedulerApp
         Profile? ProfileOf(PodInfo pod) => profiles.GetValueOrDefault(pod.SchedulerName);
         var queueOptions = (flags.Queue ?? configuration.Queue) with { MultiTenant = flags.MultiTenant };
         using var queue = new SchedulingQueue(new PrioritySort(), ProfileOf, queueOptions, time);
-        var writer = new PreemptionWriter(client, informers.For<PodDisruptionBudget>().Lister, recorder, metrics, time, log);
+        var writer = new PreemptionWriter(client, informers.For<PodDisruptionBudget>().Lister, recorder, metrics, time, log)
+        {
+            MultiTenant = flags.MultiTenant,
+        };
         var (cache, signal) = (new ClusterCache(time), new StorageSignal());
         var namespaces = informers.For<Namespace>().Lister;
         var devices = new DeviceCache();

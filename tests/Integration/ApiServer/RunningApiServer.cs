@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Api;
@@ -58,7 +59,7 @@ public sealed class RunningApiServer : IAsyncDisposable
 
         ILoggerFactory loggers = LoggerFactory.Create(logs => logs.AddProvider(_errors));
         var host = Host.CreateEmptyApplicationBuilder(settings: null);
-        host.Services.AddSingleton(loggers).LeaveSignalsToProcess().AddApiServer(options);
+        host.Services.AddSingleton(loggers).LeaveSignalsToProcess().AddApiServer(options, new Embedding { Stages = Remember });
         _running = host.Build().RunAsync(_stop.Token);
     }
 
@@ -66,6 +67,9 @@ public sealed class RunningApiServer : IAsyncDisposable
     public const string UserToken = "alice-has-a-token";
 
     public int Port { get; }
+
+    /// <summary>The stages of requests and the storage layer, if the server runs in this process.</summary>
+    public object[] Parts { get; private set; } = [];
 
     /// <summary>The administrator's client.</summary>
     public HttpClient Http => _http;
@@ -180,6 +184,12 @@ public sealed class RunningApiServer : IAsyncDisposable
         {
             return false;
         }
+    }
+
+    private IReadOnlyList<Stage> Remember(IReadOnlyList<Stage> stages, ServerParts parts)
+    {
+        Parts = [stages, parts];
+        return stages;
     }
 
     private static async Task StopAsync(ChildProcess process)

@@ -31,11 +31,14 @@ public sealed class RunningNode : IAsyncDisposable
     private HttpClient? _client;
     private IssuedCertificate? _identity;
     private KubeletParts? _parts;
+    private bool _hasTenants;
     private Task _kubelet = Task.CompletedTask;
 
     public string NodeFolder => new ClusterPaths(_folder.Path).Node(1);
 
     public int Port => _port;
+
+    public KubeletProcess? Kubelet { get; private set; }
 
     public GrpcChannel Channel => _channel!;
 
@@ -49,9 +52,9 @@ public sealed class RunningNode : IAsyncDisposable
     /// <param name="logins">The <c>config.json</c> in the kubelet's folder.</param>
     /// <param name="configuration">A KubeletConfiguration.</param>
     public static async Task<RunningNode> StartAsync(string spec, TimeProvider? time = null, string runc = "runc",
-        Func<GrpcChannel, Task>? prepare = null, string logins = "{}", string configuration = "")
+        Func<GrpcChannel, Task>? prepare = null, string logins = "{}", string configuration = "", bool hasTenants = false)
     {
-        var node = new RunningNode();
+        var node = new RunningNode { _hasTenants = hasTenants };
         try
         {
             await node.StartContainerdAsync(runc);
@@ -180,7 +183,9 @@ public sealed class RunningNode : IAsyncDisposable
             HostnameOverride = NodeName,
             NodeIp = ["127.0.0.1"],
             RuntimeEndpoint = "unix://" + Socket,
-            RegistryConfigDir = _folder["certs.d"],
+            MultiTenant = _hasTenants,
+            RegistryConfigDir = _hasTenants ? _folder["certs.d"] : null,
+            RepairImages = true,
             EvictionHard = [],
             RootDir = _folder["kubelet"],
             CgroupRoot = CgroupRoot,
@@ -196,6 +201,7 @@ public sealed class RunningNode : IAsyncDisposable
     private async Task RunKubeletAsync()
     {
         await using var kubelet = new KubeletProcess(_parts!);
+        Kubelet = kubelet;
         await kubelet.RunAsync(_stop.Token);
     }
 

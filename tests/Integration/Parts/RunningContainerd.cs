@@ -7,11 +7,12 @@ namespace MiniKube.Integration.Tests.Parts;
 internal static class RunningContainerd
 {
     /// <param name="runc">A program to use in place of runc.</param>
-    public static async Task<ChildProcess> StartAsync(ClusterPaths paths, string runc = "runc")
+    public static async Task<ChildProcess> StartAsync(ClusterPaths paths, string runc = "runc",
+        IEnumerable<(string Name, string Value)>? environment = null)
     {
         Directory.CreateDirectory(paths.Node(1));
         await File.WriteAllTextAsync(ContainerdProcess.ConfigFile(1, paths), ContainerdProcess.Config(1, paths, runc));
-        return ChildProcess.Start("containerd", ["--config", ContainerdProcess.ConfigFile(1, paths)]);
+        return ChildProcess.Start("containerd", ["--config", ContainerdProcess.ConfigFile(1, paths)], environment);
     }
 
     /// <summary>crun refuses a machine with both versions of cgroups, so version 2 is hidden from it, as on the nodes of mk up.</summary>

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Client.Events;
 using MiniKube.Node.Proxy;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Policies;
@@ -10,13 +12,14 @@ namespace MiniKube.Proxy.Tests;
 
 /// <summary>Sends packets from three pods. Every limit is replaced by ten packets a day, so that the results do not depend on time.
 /// </summary>
-public sealed partial class NamespaceLimitsTests : IAsyncLifetime, ICommandRunner, ILogger
+public sealed partial class NamespaceLimitsTests : IAsyncLifetime, ICommandRunner, ILogger, IEventRecorder
 {
     private const string V4 = "10.244.1.", V6 = "fd00::";
     private readonly TestNode _node = new();
     private readonly TestNode[] _pods = [new(), new(), new()];
     private readonly DirectoryInfo _results = Directory.CreateTempSubdirectory("mk-proxy-test-");
     private readonly List<string> _log = [];
+    private readonly List<(string Namespace, string Message)> _events = [];
 
     public async Task InitializeAsync()
     {
@@ -45,7 +48,8 @@ public sealed partial class NamespaceLimitsTests : IAsyncLifetime, ICommandRunne
     public async Task The_pods_of_a_namespace_share_a_limit_until_their_links_are_gone(string net, string kind)
     {
         using var addresses = new PodAddresses(_results.FullName);
-        var loop = new PodPacketLoop(new ProxyOptions { ClusterCidr = $"{V4}0/24,{V6}/64" }, addresses, this, TimeProvider.System, this);
+        var options = new ProxyOptions { ClusterCidr = $"{V4}0/24,{V6}/64", MultiTenant = true };
+        var loop = new PodPacketLoop(options, addresses, this, TimeProvider.System, this) { Events = this };
         await loop.SyncAsync(default);
         if (kind == "connections")
             await _node.RequireAsync("nft", ["-f", "-"], string.Concat(loop.Pods.Select(PodPacketRules.ThrottleWithNamespace)), default);
@@ -57,6 +61,7 @@ public sealed partial class NamespaceLimitsTests : IAsyncLifetime, ICommandRunne
 
         Assert.Equal(NamespaceLimits.Of(kind).Explain($"Namespace 1-many exceeded its rate limit for {kind}: 6 packets dropped"),
             Assert.Single(_log));
+        Assert.Equal(("1-many", NamespaceLimits.Of(kind).Explain("Its pods send too many packets")), Assert.Single(_events));
         Assert.DoesNotContain("1-many", await _node.RequireAsync("nft", ["list ruleset"], null, default), StringComparison.Ordinal);
     }
 
@@ -99,6 +104,8 @@ public sealed partial class NamespaceLimitsTests : IAsyncLifetime, ICommandRunne
 
     void ILogger.Log<T>(LogLevel logLevel, EventId eventId, T state, Exception? exception, Func<T, Exception?, string> formatter) =>
         _log.Add(formatter(state, exception));
+
+    void IEventRecorder.Event(IKubeObject about, string type, string reason, string message) => _events.Add((about.Namespace, message));
 
     bool ILogger.IsEnabled(LogLevel logLevel) => true;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Addons.Dns;
 using MiniKube.Addons.Dns.Forwarding;
 using MiniKube.Addons.Dns.Serving;
 using MiniKube.Addons.Dns.Wire;
@@ -49,6 +50,20 @@ public sealed class ManyClientsTests : INameServerClient, IDisposable
             _ = _handler.AnswerAsync(Packets.Query($"{i}.example", RecordType.A), Client(i / 200), true, CancellationToken.None).AsTask();
 
         Assert.Equal("20000.example", _lastForwarded);
+    }
+
+    [Fact]
+    public void By_default_one_client_can_have_all_forwarded_queries()
+    {
+        var handler = new QueryHandler(() => SmallCluster.Records, _forwarder, new DnsMetrics(new(), 53), TimeProvider.System)
+        {
+            MultiTenant = new DnsOptions().MultiTenant,
+        };
+
+        for (var i = 1; i <= Forwarder.MaxConcurrent + 1; i++)
+            _ = handler.AnswerAsync(Packets.Query($"{i}.example", RecordType.A), Client(1), true, CancellationToken.None).AsTask();
+
+        Assert.Equal($"{Forwarder.MaxConcurrent}.example", _lastForwarded);
     }
 
     public void Dispose() => _forwarder.Dispose();

@@ -27,10 +27,10 @@ public sealed class UsageTests
         Sample(0, (new string('p', 253), new string('c', 63), 1), ("web", new string('c', 2000), 1)).Containers).Key.Container.Length);
 
     [Fact]
-    public void A_node_cannot_report_other_pods_or_too_many_containers()
+    public void A_node_cannot_report_other_pods()
     {
         var sample = Sample(0, [("other", "c", 1), .. Enumerable.Range(0, 300).Select(i => ("web", $"c{i}", 1.0))]);
-        Assert.Equal(250, sample.LimitedTo(new HashSet<(string, string)> { ("default", "web") }).Containers.Count);
+        Assert.Equal(300, sample.LimitedTo(new HashSet<(string, string)> { ("default", "web") }).Containers.Count);
     }
 
     [Fact]

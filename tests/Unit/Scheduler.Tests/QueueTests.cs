@@ -16,6 +16,25 @@ public sealed class QueueTests : IDisposable
     public void Dispose() => _world.Dispose();
 
     [Fact]
+    public async Task By_default_pods_are_scheduled_by_age_whatever_their_namespace()
+    {
+        using var world = new World();
+        foreach (var (index, ns) in "aaab".Index())
+        {
+            var pod = Make.Pod($"p{index}");
+            world.Queue.AddOrUpdate(Make.Info(pod with { Metadata = pod.Metadata! with { Namespace = $"{ns}" } }));
+            world.Time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        for (var i = 0; i < SchedulingQueue.SharedBindings; i++) world.Queue.BindingStarted("a");
+        foreach (var ns in "aaab")
+        {
+            Assert.Equal($"{ns}", (await world.Queue.PopAsync(default)).Pod.Namespace);
+            world.Time.Advance(TimeSpan.FromSeconds(1));
+        }
+    }
+
+    [Fact]
     public async Task A_rejected_pod_is_retried_after_those_that_were_waiting()
     {
         Queue.AddOrUpdate(Make.Info(Make.Pod("rejected")));

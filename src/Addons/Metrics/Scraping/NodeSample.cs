@@ -1,5 +1,3 @@
-using MiniKube.Machinery.Api;
-
 namespace MiniKube.Addons.Metrics.Scraping;
 
 /// <summary>What a node or container has used: CPU since its start, memory now.</summary>
@@ -16,9 +14,7 @@ internal sealed record NodeSample(UsagePoint Node, IReadOnlyDictionary<Container
     public NodeSample LimitedTo(IReadOnlySet<(string Namespace, string Name)> pods) => this with
     {
         Containers = Containers.Where(c => c.Key.Container.Length <= MaxContainerName)
-            .GroupBy(c => (c.Key.Namespace, c.Key.Pod))
-            .Where(pod => pods.Contains(pod.Key))
-            .SelectMany(pod => pod.Take(ApiLimits.PodContainers))
+            .Where(c => pods.Contains((c.Key.Namespace, c.Key.Pod)))
             .ToDictionary(),
     };
 }

@@ -26,6 +26,9 @@ public sealed class PreemptionWriter(KubeClient client, ILister<PodDisruptionBud
 
     public FailedEvictions Failures { get; } = new(time);
 
+    /// <summary>If false, no failure is remembered, and preemption chooses the same victims again, as in Kubernetes.</summary>
+    public bool MultiTenant { get; init; } = true;
+
     public Task EvictAsync(IReadOnlyList<PodInfo> victims, PodInfo preemptor, string node, CancellationToken cancellationToken)
     {
         metrics.Preempted(victims.Count);
@@ -74,7 +77,7 @@ public sealed class PreemptionWriter(KubeClient client, ILister<PodDisruptionBud
         }
         catch (Exception e) when (MayBeCausedByAdmission(e))
         {
-            Failures.Add(victim);
+            if (MultiTenant) Failures.Add(victim);
             throw;
         }
     }

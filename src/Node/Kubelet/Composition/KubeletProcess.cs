@@ -14,6 +14,7 @@ public sealed class KubeletProcess : IAsyncDisposable
 {
     private readonly KubeletParts _parts;
     private readonly PodParts _pods;
+    private LoopGroup? _loops;
 
     public KubeletProcess(KubeletParts parts) => (_parts, _pods) = (parts, new PodParts(parts));
 
@@ -33,7 +34,8 @@ public sealed class KubeletProcess : IAsyncDisposable
         await using var health = _parts.Settings.HealthzPort > 0 ? await HealthServer.StartAsync(
             new HealthServerOptions { Address = _parts.Settings.HealthzAddress, Port = _parts.Settings.HealthzPort, Tls = false },
             _parts.Health, metrics: null, _parts.Logs, cancellationToken) : null;
-        await Loops(cidr, stop).RunAsync(stop.Token);
+        _loops = Loops(cidr, stop);
+        await _loops.RunAsync(stop.Token);
         await _pods.Manager.DrainAsync();
     }
 

@@ -77,6 +77,7 @@ public sealed class CredentialTests
         await using var client = KubeClient.FromConfig(Trusting(api, server) with { TlsServerName = "kubernetes" });
 
         Assert.Equal(HttpStatusCode.NotFound, (await GetAsync(client)).Status);
+        Assert.Equal($"127.0.0.1:{api.Port}", Assert.Single(api.Requests).Headers["Host"]);
     }
 
     [Fact]

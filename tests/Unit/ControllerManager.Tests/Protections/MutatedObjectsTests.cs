@@ -83,7 +83,8 @@ public sealed class MutatedObjectsTests
     /// <summary>Its clock is too slow for a back-off to end during a test.</summary>
     private static ControllerWorld World(string kind, Action<JsonObject> mutate)
     {
-        var world = new ControllerWorld(Composed.ForTenants, new FakeTimeProvider(Now) { AutoAdvanceAmount = TimeSpan.FromTicks(1) });
+        var world = new ControllerWorld(Composed.ForTenants,
+            time: new FakeTimeProvider(Now) { AutoAdvanceAmount = TimeSpan.FromTicks(1) });
         world.Api.OnWrite = (type, o) => { if (type.Kind == kind) mutate(o); };
         return world;
     }

@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Node.Kubelet.Volumes.State;
 using MiniKube.Node.Kubelet.Volumes.Types.Local;
 
 namespace MiniKube.Kubelet.Tests.Volumes;
@@ -86,9 +88,13 @@ public sealed class HostileVolumeTests : IDisposable
         };
         var context = new VolumeContext(Samples.Pod(), new ResolvedVolume(new Volume { Name = "v" }, volume),
             new PodFacts([], [], new Dictionary<string, Quantity>()));
-        var mounted = new LocalType(_ => isScarce).PublishAsync;
-        if (ok) Assert.Equal(_folder, (await mounted(context, default)).HostPath);
-        else await Assert.ThrowsAsync<VolumeException>(() => mounted(context, default));
+        var records = new VolumeRecords(new KubeletPaths(_folder + "/kubelet", _folder + "/logs"), NullLogger.Instance);
+        var lifecycle = new VolumeLifecycle([new LocalType(_ => isScarce)], records, new(new(false), records, TimeProvider.System));
+        for (var attempt = 0; attempt < 2; attempt++)
+        {
+            if (ok) Assert.Equal(_folder, (await lifecycle.SetUpAsync(context, default)).HostPath);
+            else await Assert.ThrowsAsync<VolumeException>(() => lifecycle.SetUpAsync(context, default));
+        }
     }
 
     [Theory]

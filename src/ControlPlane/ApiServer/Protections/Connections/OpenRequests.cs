@@ -23,7 +23,7 @@ public sealed class OpenRequests(long mostBytes)
     {
         Rule = "The memory of one user's HTTP/2 requests, with their headers, until their responses have been sent. Clients "
             + "without valid credentials count as one user. Beyond this, connections of the user are closed. Administrators"
-            + " are exempt. Watches with ordinary headers are counted separately, with room for all of streams-per-user.",
+            + " are exempt. Watches with ordinary headers are counted separately, with room for 24,000.",
         InKubernetes = "Only the streams of each connection are limited.",
     };
 

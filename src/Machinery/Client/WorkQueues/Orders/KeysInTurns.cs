@@ -136,9 +136,8 @@ internal static class KeysInTurns
 {
     public static readonly Limit Workers = new("workers-per-queue", 256, "workers")
     {
-        Rule = "In the queues of controllers, the local provisioner and the writers of pod statuses, conditions, mirror pods and events, "
-            + "namespaces take turns, and one that no worker is serving gets its own. While work hangs, a queue adds at least 20 workers "
-            + "a second. At the limit, further namespaces wait.",
+        Rule = "The workers of a queue, such as that of events, which adds one for each namespace whose work hangs. With --multi-tenant, "
+            + "the queues of controllers and of pod statuses do that too. At the limit, further namespaces wait.",
         InKubernetes = "A queue has a fixed number of workers, which take objects in the order of their arrival.",
     };
 }

@@ -26,7 +26,7 @@ public sealed class ReplicaSetFlowTests
     public async Task A_ReplicaSet_backs_off_when_it_releases_every_new_pod()
     {
         await using var world =
-            new ControllerWorld(Composed.ForTenants, new FakeTimeProvider(Now) { AutoAdvanceAmount = TimeSpan.FromTicks(1) });
+            new ControllerWorld(Composed.ForTenants, time: new FakeTimeProvider(Now) { AutoAdvanceAmount = TimeSpan.FromTicks(1) });
         world.Api.OnWrite = (type, o) => { if (type.Kind == "Pod") o["metadata"]!["labels"]!["app"] = "other"; };
 
         await world.CreateAsync(ReplicaSet(1));
