@@ -49,6 +49,12 @@ internal sealed class CriNode : IAsyncDisposable
 
     public Task CtrAsync(params string[] arguments) => RunAsync("ctr", ["-a", Paths.ContainerdSocket(1), "-n", "k8s.io", .. arguments]);
 
+    public async Task CollectGarbageAsync()
+    {
+        await CtrAsync("leases", "create", "--id", "collection");
+        await CtrAsync("leases", "delete", "--sync", "collection");
+    }
+
     public Task WaitUntilAsync(Func<bool> condition) => _containerd!.WaitUntilAsync(() => Task.FromResult(condition()));
 
     /// <summary>The files of this name in all unpacked layers.</summary>

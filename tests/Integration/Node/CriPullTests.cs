@@ -103,6 +103,7 @@ public sealed class CriPullTests : IAsyncLifetime
         var name = _registry.Publish("app", Layers);
         var image = await _node.PullAsync(name);
         if (damage.EndsWith("container", StringComparison.Ordinal)) await _node.CtrAsync("containers", "create", name, "ended", "/run");
+        await _node.CollectGarbageAsync();
         var blobs = $"{_node.Root}/io.containerd.content.v1.content/blobs";
         string[] damaged = damage == "layer" ? []
             : damage.EndsWith("every blob", StringComparison.Ordinal) ? Directory.GetFiles($"{blobs}/sha256")
@@ -114,8 +115,24 @@ public sealed class CriPullTests : IAsyncLifetime
         if (!damage.EndsWith("every blob", StringComparison.Ordinal)) Assert.Equal(isRepairedInPlace, await _node.IsIntactAsync(image));
         if (!isRepairedInPlace) await _node.PullAsync(name);
 
-        await _node.CtrAsync("leases", "create", "--id", "collection");
-        await _node.CtrAsync("leases", "delete", "--sync", "collection");
+        await _node.CollectGarbageAsync();
+        RequireFiles();
+    }
+
+    [Fact]
+    public async Task A_damaged_layer_that_two_images_share_is_pulled_again_for_both()
+    {
+        await _node.StartAsync();
+        string[] names = [_registry.Publish("app", Layers), _registry.Publish("other", [Layers[0], NewLayer()])];
+        foreach (var name in names) await _node.PullAsync(name);
+        var archive = $"{_node.Root}/io.containerd.content.v1.content/blobs/{Digests.Of(Gzip(Layers[0])).Replace(':', '/')}";
+        foreach (var file in _node.Unpacked("lower").Append(archive)) await File.WriteAllBytesAsync(file, []);
+        await _node.StopAsync();
+        await _node.StartAsync();
+
+        foreach (var name in names) Assert.True(await _node.IsIntactAsync(await _node.PullAsync(name)));
+
+        await _node.CollectGarbageAsync();
         RequireFiles();
     }
 

@@ -53,10 +53,6 @@ public sealed class ImageRepair(GrpcChannel channel, TimeProvider time, ILogger 
             if (Interlocked.Exchange(ref _lastWrite, written) != written) _intactImages.Clear();
             return _intactImages.ContainsKey(image.Id) || await CheckAsync(layers, image, cancellationToken);
         }
-        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound && !ImageName.IsImported(image))
-        {
-            return false; // its layers were discarded with one of another image
-        }
         catch (Exception e) when (e is RpcException or IOException or UnauthorizedAccessException or JsonException)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -75,21 +71,35 @@ public sealed class ImageRepair(GrpcChannel channel, TimeProvider time, ILogger 
         await LayersAsync(cancellationToken) is not { } layers
         || await CheckLayerAsync(layers, key, archive is null ? [] : [archive], false, cancellationToken) != Outcome.Damaged;
 
-    /// <summary>Makes the next pull download the layer for which <see cref="EnsureIntactAsync"/> has failed. containerd unpacks a loaded
-    /// image with that layer again when it is next used.</summary>
-    internal async Task DiscardDamagedLayerAsync(Cri.Image image, CancellationToken cancellationToken)
+    /// <summary>Repairs the layer for which <see cref="EnsureIntactAsync"/> has failed from the archive of another image. If there is
+    /// none, removes the layer, so that the next pull downloads it.</summary>
+    internal async Task ReplaceDamagedLayerAsync(Cri.Image image, CancellationToken cancellationToken)
     {
         if (await LayersAsync(cancellationToken) is not { } layers || !_damagedLayers.TryRemove(image.Id, out var key)) return;
-        var runtime = new Cri.RuntimeService.RuntimeServiceClient(channel);
-        var containers = (await runtime.ListContainersAsync(new(), cancellationToken: cancellationToken)).Containers;
-        var sandboxes = (await runtime.ListPodSandboxAsync(new(), cancellationToken: cancellationToken)).Items;
-        HashSet<string> running =
-        [
-            .. containers.Where(c => c.State != Cri.ContainerState.ContainerExited).Select(c => c.Id),
-            .. sandboxes.Where(s => s.State == Cri.PodSandboxState.SandboxReady).Select(s => s.Id),
-        ];
-        await layers.DiscardAsync(key, running, cancellationToken);
-        _intactImages.Clear();
+        var runtime = new CriRuntime(channel, time);
+        List<Cri.Image> users = [];
+        foreach (var other in await runtime.ListImagesAsync(cancellationToken))
+        {
+            if (!await HasLayerAsync(layers, other, key, cancellationToken)) continue;
+            if (other.Id != image.Id && await EnsureIntactAsync(other, cancellationToken)) return;
+            users.Add(other);
+        }
+
+        // A loaded image cannot be pulled again, and loading it again repairs the layer.
+        if (!users.Exists(ImageName.IsImported))
+            await new LayerRemoval(channel, runtime, layers).RemoveAsync(key, users, cancellationToken);
+    }
+
+    private async Task<bool> HasLayerAsync(UnpackedLayers layers, Cri.Image image, string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await ChainAsync(layers, image, cancellationToken)).Contains(key);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+        {
+            return false; // it has not been unpacked
+        }
     }
 
     private static string NameOf(Cri.Image image) => image.RepoTags.FirstOrDefault() ?? image.Id;

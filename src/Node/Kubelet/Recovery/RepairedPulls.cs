@@ -26,11 +26,12 @@ public sealed class RepairedPulls(IImagePulls inner, ImageRepair repair) : IImag
             if (await repair.EnsureIntactAsync(image, cancellationToken)) return image;
 
             // A layer is damaged, and containerd has no archive to unpack it from.
-            await repair.DiscardDamagedLayerAsync(image, cancellationToken);
+            await repair.ReplaceDamagedLayerAsync(image, cancellationToken);
             await layers.Blobs.RemoveDamagedAsync(cancellationToken);
             image = await PullAsync(pull, layers, cancellationToken);
             if (await repair.EnsureIntactAsync(image, cancellationToken)) return image;
-            throw new RuntimeException("DataLoss", $"the node's copy of image \"{pull.Name}\" is damaged, and a container still uses it");
+            throw new RuntimeException("DataLoss",
+                $"a layer of image \"{pull.Name}\" is damaged on the node, and a running container or a loaded image still uses it");
         }
         catch (Exception e) when (e is RpcException or IOException or UnauthorizedAccessException)
         {

@@ -56,18 +56,6 @@ internal sealed partial class UnpackedLayers(GrpcChannel channel, ContainerdFold
         return await call.ResponseStream.ReadAllAsync(cancellationToken).SelectMany(batch => batch.Info).ToListAsync(cancellationToken);
     }
 
-    /// <summary>Removes a layer with all that lies on top of it: other layers, and the files of containers that have ended.</summary>
-    /// <param name="running">The IDs of the containers and sandboxes that run. If one of them uses the layer, nothing is removed.</param>
-    public async Task DiscardAsync(string key, IReadOnlySet<string> running, CancellationToken cancellationToken)
-    {
-        var children = (await ListAsync(cancellationToken)).ToLookup(snapshot => snapshot.Parent, snapshot => snapshot.Name);
-        List<string> keys = [key];
-        for (var i = 0; i < keys.Count; i++) keys.AddRange(children[keys[i]]);
-        if (keys.Exists(running.Contains)) return;
-        keys.Reverse();
-        foreach (var topmost in keys) await RemoveAsync(topmost, cancellationToken);
-    }
-
     public async Task<Info> GetAsync(string key, CancellationToken cancellationToken) =>
         (await _snapshots.StatAsync(new() { Snapshotter = Snapshotter, Key = key }, Options(cancellationToken))).Info;
 
