@@ -45,13 +45,16 @@ public static class StatusCommand
         return command;
     }
 
+    /// <summary>A line if the cluster has the setting, and otherwise nothing.</summary>
+    internal static string Tenancy(ClusterSpec spec) => spec.MultiTenant ? "Multi-tenant: the limits for tenants are on\n" : "";
+
     /// <param name="hidesReasons">During a mystery, which a finding would give away.</param>
     internal static (string Text, bool IsHealthy) Describe(Facts facts, bool hidesReasons)
     {
         var findings = Examination.ForStatus(facts);
         var tables = facts.Machines.Count > 0 ? MachineTable.Full(facts.Machines, facts.ApiFailure, findings.Count > 0)
             : StatusTable.Full(facts.Processes, hidesReasons);
-        if (facts.Spec.MultiTenant) tables += "Multi-tenant: the limits for tenants are on\n";
+        tables += Tenancy(facts.Spec);
         if (facts.Spec.Disabled is { } disabled) tables += $"Disabled: {string.Join(", ", disabled)}\n";
         var rest = findings.Count > 0 ? "The cluster is not healthy.\n" + (hidesReasons ? "" : Diagnosis.Explain(findings))
             : facts.Objects is null ? "The add-ons could not be checked, because the API has not responded.\n"

@@ -14,7 +14,8 @@ internal sealed class SimulatedCommands : LocalCommands
         TimeProvider time, CancellationToken cancellationToken)
     {
         var processes = await cluster.ReadStatusAsync(sample, cancellationToken);
-        return (StatusTable.Full(processes) + SimulatedTables.Text(cluster.Paths, processes, allNodes), processes.All(p => p.IsHealthy));
+        var tables = StatusTable.Full(processes) + StatusCommand.Tenancy(cluster.Spec);
+        return (tables + SimulatedTables.Text(cluster.Paths, processes, allNodes), processes.All(p => p.IsHealthy));
     }
 
     public override Task RenewContextAsync(ClusterPaths paths, Progress progress, CancellationToken cancellationToken) =>

@@ -35,6 +35,8 @@ internal sealed class ClusterWorkers
         if (_controllers?.Validate() is { } problem) throw new FlagException(problem);
         if (settings is { Nodes: 0, Gpus: null } && _scheduler is null && _controllers is null) return;
         _simulator = ClusterSimulation.Options(settings.Nodes, parts.Paths, _controllers) with { Gpus = settings.Gpus ?? "none" };
+        // The API server then refuses a node that chooses its own range.
+        if (settings.MultiTenant) _simulator = _simulator with { ClusterCidr = "" };
         if (_simulator.Validate() is { } invalid) throw new FlagException(invalid);
     }
 

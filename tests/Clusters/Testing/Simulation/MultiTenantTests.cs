@@ -16,5 +16,7 @@ public sealed class MultiTenantTests
         Assert.Contains("limit ports-per-service", refusal.Message, StringComparison.Ordinal);
         await shared.ApplyAsync(Workloads.Deployment("web"));
         await shared.WaitForAsync("deployment/web", "Available");
+        await shared.AddNodeAsync("spare");
+        await shared.WaitForAsync("node/spare", "Ready");
     }
 }
