@@ -106,7 +106,7 @@ public sealed class NodeTests(LocalClusterFixture cluster)
     }
 
     [Fact]
-    public async Task The_pods_of_a_namespace_share_a_part_of_the_process_ids_of_their_node()
+    public async Task A_pod_has_a_part_of_the_process_ids_of_its_node_and_a_namespace_has_all()
     {
         const string Kubepods = "$(ls -d /sys/fs/cgroup/pids/mk/node-1/kubepods /sys/fs/cgroup/mk/node-1/kubepods 2>/dev/null)";
         await cluster.EnsureHealthyAsync();
@@ -119,8 +119,8 @@ public sealed class NodeTests(LocalClusterFixture cluster)
         });
         (await cluster.KubectlAsync("wait -n forks --for=condition=Ready pod/idle --timeout=300s")).MustSucceed();
 
-        var limits = await NumbersAsync($"cat {Kubepods}/pids.max {Kubepods}/ns-forks/pids.max");
-        Assert.Equal(limits[0] * 2 / 3, limits[1]);
+        var limits = await NumbersAsync($"cat {Kubepods}/pids.max {Kubepods}/ns-forks/pids.max {Kubepods}/ns-forks/pod*/pids.max");
+        Assert.Equal([limits[0], limits[0], limits[0] * 2 / 3], limits);
         Assert.Equal(2, Assert.Single(await NumbersAsync($"cat {Kubepods}/ns-forks/pids.current")));
 
         // Lowers the pod's limit to what it uses, because the real one can be tens of thousands.

@@ -4,17 +4,24 @@ namespace MiniKube.EndToEnd.Tests;
 
 /// <summary>The namespace in deploy/examples/tenant.yaml.</summary>
 [Collection(ClusterCollection.Name)]
-public sealed class TenantTests(LocalClusterFixture cluster)
+public sealed class TenantTests(LocalClusterFixture cluster) : IAsyncLifetime
 {
     private const string AsTenant = "--as ann --as-group tenant-a -n tenant-a";
     private const string LongGrace = "a grace period must not exceed";
     private static readonly string Example = $"{LocalClusterFixture.Root}/deploy/examples/tenant.yaml";
     private static readonly string Sandbox = $"{LocalClusterFixture.Root}/deploy/examples/tenant-sandbox.yaml";
 
+    public async Task InitializeAsync()
+    {
+        await cluster.EnsureHealthyAsync();
+        (await cluster.MkAsync("up --multi-tenant")).MustSucceed();
+    }
+
+    public async Task DisposeAsync() => (await cluster.MkAsync("up --multi-tenant=false")).MustSucceed();
+
     [Fact]
     public async Task A_tenant_runs_a_pod_but_cannot_lift_its_restrictions_or_fill_the_disk()
     {
-        await cluster.EnsureHealthyAsync();
         (await cluster.KubectlAsync($"apply -f {Example}")).MustSucceed();
         await ExpectAsync("delete networkpolicy isolated --dry-run=server", "only administrators");
         await ExpectAsync("create --dry-run=server -f -", "runAsUser must be 10001", Pod(user: 1000));

@@ -22,6 +22,7 @@ public sealed class ComposeFixture(DockerEngine engine) : IAsyncLifetime
         ["MK_CONSOLE_PORT"] = ConsolePort,
         ["MK_WEB_PORT"] = WebPort,
         ["MK_NET"] = Network,
+        ["MK_MULTI_TENANT"] = "true", // so that pods get disks of their own, which need loop devices in a container
         ["MK_DEBIAN_IMAGE"] = engine.DebianImage,
         ["MK_SDK_IMAGE"] = engine.SdkImage,
         ["KUBECONFIG"] = $"{LocalClusterFixture.Root}/.mk/admin.conf",

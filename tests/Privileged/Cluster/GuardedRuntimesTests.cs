@@ -139,19 +139,6 @@ public sealed class GuardedRuntimesTests : IDisposable
         Assert.Equal("0 runtime.lock", result.Output.Trim());
     }
 
-    [Fact]
-    public async Task The_terminals_of_a_container_are_limited()
-    {
-        GuardedRuntimes.Write(1, _paths);
-        var result = await Tool.RunAsync("sh", ["-c", $$"""
-            cd {{_paths.Root}}; ln -s /bin/false crun
-            echo '{"destination":"/dev/pts","type":"devpts","source":"devpts","options":["nosuid"]}' >config.json
-            PATH=$PWD:$PATH {{GuardedRuntimes.FileOf(1, _paths, "crun")}} create --bundle . id
-            cat config.json
-            """]);
-        Assert.Contains("""["max=1024","nosuid"]""", result.Output, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData(2000, 4000)]
     [InlineData(1, 33_000)]

@@ -23,7 +23,7 @@ public sealed class KernelFeaturesTests : IAsyncLifetime, ICommandRunner
 {
     private static readonly NullLogger Log = NullLogger.Instance;
     private readonly TestNode _node = new();
-    private readonly ProxyOptions _options = new();
+    private readonly ProxyOptions _options = new() { MultiTenant = true };
     private string _missing = "nothing";
 
     public Task InitializeAsync() => _node.CreateAsync();
