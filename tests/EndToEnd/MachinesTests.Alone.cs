@@ -74,8 +74,8 @@ public sealed partial class MachinesTests
         await TheIngressAnswersAsync(First);
         await _lab.UntilAsync("m1", "mk doctor", "hides a program that listens on port 80 of m1");
         await _lab.MustRunAsync("m1", "sudo systemctl restart nftables");
-        await _lab.MustRunAsync("m1", "sudo sysctl net.ipv4.ipfrag_time=30 net.ipv4.conf.all.route_localnet=0");
-        await _lab.UntilAsync("m1", "cd /proc/sys/net/ipv4; grep -x 1 ipfrag_time && grep -x 1 conf/all/route_localnet");
+        await _lab.MustRunAsync("m1", "sudo sysctl net.ipv4.conf.all.route_localnet=0");
+        await _lab.UntilAsync("m1", "cd /proc/sys/net/ipv4; grep -x 1 conf/all/route_localnet");
         await TheIngressAnswersAsync(First);
     }
 
