@@ -103,7 +103,10 @@ case "${1:-}" in
     ;;
   simulate) run_tool Simulation Simulation.Tests/release/MiniKube.Simulation.Tests "${@:2}" ;;
   fuzz) run_tool Fuzzing Fuzzing.Tests/release/MiniKube.Fuzzing.Tests "${@:2}" ;;
-  compare) run_tool Integration Integration.Tests/release/MiniKube.Integration.Tests "${@:2}" ;;
+  compare)
+    case "${2:-}" in scheduler | controllers | kubelet) build && run_tool Twins Twins.Tests/release/MiniKube.Twins.Tests "${@:2}" ;; esac
+    run_tool Integration Integration.Tests/release/MiniKube.Integration.Tests "${@:2}"
+    ;;
 esac
 [ -n "${MK_BUNDLE:-}" ] || build
 use_dotnet shared/Microsoft.AspNetCore.App || true

@@ -24,7 +24,7 @@ none_of() { printf 'FullyQualifiedName!~%s\n' "$@" | paste -sd'&'; }
 plan_part() { # name of a part, in lower case
   local part others
   case $1 in
-    quick) echo "3 Quick $(unit_projects),Architecture,Simulation,Fuzzing" ;;
+    quick) echo "3 Quick $(unit_projects),Architecture,Twins,Simulation,Fuzzing" ;;
     unit) echo "3 Unit $(unit_projects)" ;;
     architecture) echo "3 Architecture Architecture" ;;
     clusters) echo "4 Clusters Clusters" ;;

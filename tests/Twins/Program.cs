@@ -1,0 +1,11 @@
+using MiniKube.Twins.Tests.Controllers;
+using MiniKube.Twins.Tests.Kubelet;
+using MiniKube.Twins.Tests.Scheduler;
+
+return await (args switch
+{
+    ["scheduler", .. var rest] => CompareSchedulerCommand.RunAsync(rest),
+    ["controllers", .. var rest] => CompareControllersCommand.RunAsync(rest),
+    ["kubelet", .. var rest] => CompareKubeletCommand.RunAsync(rest),
+    _ => throw new ArgumentException("The first argument must be scheduler, controllers or kubelet."),
+});
