@@ -109,10 +109,10 @@ internal sealed class EventCorrelator(string component, string? host, TimeProvid
         return true;
     }
 
-    /// <summary>An object can have 25 events at once, and then one every five minutes.</summary>
+    /// <summary>An object can have 25 events of each type at once, and then one every five minutes.</summary>
     private bool Allows(RecordedEvent recorded)
     {
-        var key = recorded.About.Uid ?? $"{recorded.About.Kind}/{recorded.About.Namespace}/{recorded.About.Name}";
+        var key = $"{recorded.About.Kind}|{recorded.About.Namespace}|{recorded.About.Name}|{recorded.About.Uid}|{recorded.Type}";
         if (!_allowances.TryGetValue(key, out var allowance))
         {
             Trim(_allowances);
