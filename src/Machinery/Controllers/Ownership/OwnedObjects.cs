@@ -14,6 +14,8 @@ public sealed class OwnedObjects<TOwner, T>
     where TOwner : class, IKubeObject
     where T : class, IKubeObject
 {
+    private static readonly ClaimFilter<T> All = new();
+
     private readonly ResourceClient<T> _client;
     private readonly IEventRecorder _events;
     private readonly ILister<TOwner> _owners;
@@ -48,16 +50,19 @@ public sealed class OwnedObjects<TOwner, T>
     /// <param name="mayAdopt">If not null, only these orphans are adopted.</param>
     /// <returns>The objects, and whether they include everything that was created and deleted for the owner so far. If they do not, they
     /// must not be counted, or the same difference would be acted on twice.</returns>
-    public async Task<(IReadOnlyList<T> Objects, bool UpToDate)> ClaimAsync(TOwner owner, CancellationToken cancellationToken,
-        Func<T, bool>? mayAdopt = null)
+    public Task<(IReadOnlyList<T> Objects, bool UpToDate)> ClaimAsync(TOwner owner, CancellationToken cancellationToken,
+        Func<T, bool>? mayAdopt = null) => ClaimAsync(owner, mayAdopt is null ? All : All with { MayAdopt = mayAdopt }, cancellationToken);
+
+    /// <summary>As above, for an owner that requires more of its objects than their labels.</summary>
+    public async Task<(IReadOnlyList<T> Objects, bool UpToDate)> ClaimAsync(TOwner owner, ClaimFilter<T> filter,
+        CancellationToken cancellationToken)
     {
         // This is checked before the cache is read. Otherwise objects that appear in between would be missing although nothing is
         // outstanding.
         var upToDate = _expectations.AreMet(owner.Uid);
         // The expected event may never come, and no event marks the end of the wait.
         if (!upToDate) _queue.AddAfter(owner.Key, Expectations.CheckPeriod);
-        var candidates = _objects.ClaimableBy(owner).Where(o => o.ControllerRef is not null || mayAdopt?.Invoke(o) != false);
-        var plan = ClaimPlan<T>.For(owner, Selector.From(_selectorOf(owner)), candidates);
+        var plan = ClaimPlan<T>.For(owner, Selector.From(_selectorOf(owner)), _objects.ClaimableBy(owner), filter);
         foreach (var released in plan.Release) _creation.Released(owner, released);
         return (await _claims.ApplyAsync(owner, plan, cancellationToken), upToDate);
     }

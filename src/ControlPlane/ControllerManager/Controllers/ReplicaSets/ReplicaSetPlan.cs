@@ -66,7 +66,7 @@ public sealed record ReplicaSetPlan(int Create, IReadOnlyList<Pod> Delete)
                 Type = "ReplicaFailure",
                 Status = "True",
                 Reason = failedCreating ? "FailedCreate" : "FailedDelete",
-                Message = failure,
+                Message = failedCreating ? failure : $"unable to delete pods: {failure}",
                 LastTransitionTime = now,
             });
         }

@@ -41,4 +41,8 @@ public sealed class ReplicaSetPlanTests
         Assert.Equal(("ReplicaFailure", "True", "FailedCreate", "exceeded quota"),
             (condition.Type, condition.Status, condition.Reason, condition.Message));
     }
+
+    [Fact]
+    public void AFailedDeletionHasTheMessageOfKubernetes() =>
+        Assert.Equal("unable to delete pods: denied", ReplicaSetPlan.Status(ReplicaSet(0), [], "denied", false, Now).Conditions![0].Message);
 }
