@@ -37,6 +37,8 @@ public sealed class DeploymentController : KeyedController
         if (deployment.Spec?.Selector is null or { MatchLabels: null or { Count: 0 }, MatchExpressions: null or { Count: 0 } })
         {
             Events.Event(deployment, "Warning", "SelectingAll", "This deployment is selecting all pods. A non-empty selector is required.");
+            var observed = (deployment.Status ?? new DeploymentStatus()) with { ObservedGeneration = deployment.Metadata?.Generation };
+            await _writer.ApplyAsync(deployment, new DeploymentActions { Status = observed }, cancellationToken);
             return;
         }
         var (owned, _) = await _sets.ClaimAsync(deployment, cancellationToken);

@@ -15,13 +15,20 @@ public static class DeploymentPlan
         DateTimeOffset now)
     {
         var rollout = new Rollout(deployment, sets);
-        if (deployment.IsBeingDeleted) return Finish(rollout, progress: false, [], now);
+        if (deployment.IsBeingDeleted)
+        {
+            RefreshCurrent(rollout, create: false);
+            return Finish(rollout, progress: false, [], now);
+        }
         deployment = WithPauseCondition(deployment, now);
-        if (deployment.Spec?.Paused == true || SizeChanged(deployment, rollout))
+        var isPaused = deployment.Spec?.Paused == true;
+        var rollbackTo = DeploymentRollback.Requested(deployment);
+        if (!isPaused && rollbackTo is { } revision) return RollBack(rollout, revision, deployment, now);
+        if (isPaused || rollout.All.Any(set => DeploymentScaling.IsPending(rollout, set)))
         {
             RefreshCurrent(rollout, create: false);
             DeploymentScaling.Apply(rollout);
-            return Finish(rollout, progress: false, deployment.Spec?.Paused == true ? Cleanable(rollout) : [], now, deployment);
+            return Finish(rollout, progress: false, isPaused && rollbackTo is null ? Cleanable(rollout) : [], now, deployment);
         }
         if (RolloutBounds.IsRolling(deployment)) Roll(rollout);
         else Recreate(rollout, podsPerSet);
@@ -64,6 +71,18 @@ public static class DeploymentPlan
         var annotations = RevisionAnnotations.WithSize(RevisionAnnotations.ForCurrent(deployment, set, revision), bounds.Replicas,
             bounds.MaxTotal);
         return set with { Metadata = set.Metadata with { Annotations = annotations } };
+    }
+
+    /// <summary>The current template gets its ReplicaSet and its revision first, so that it can be returned to.</summary>
+    private static DeploymentActions RollBack(Rollout rollout, long revision, Deployment deployment, DateTimeOffset now)
+    {
+        var isCreated = RefreshCurrent(rollout, create: true);
+        if (isCreated || rollout.Updates.Count > 0) return Finish(rollout, progress: false, [], now, deployment);
+        return new DeploymentActions
+        {
+            Rollback = DeploymentRollback.To(revision, deployment, rollout.All),
+            Status = deployment.Status ?? new DeploymentStatus(),
+        };
     }
 
     private static void Roll(Rollout rollout)
@@ -139,11 +158,6 @@ public static class DeploymentPlan
         return false;
     }
 
-    private static bool SizeChanged(Deployment deployment, Rollout rollout) => rollout.All
-        .Where(s => Rollout.SizeOf(s) > 0)
-        .Any(s => RevisionAnnotations.NumberOf(s, RevisionAnnotations.DesiredReplicas) is { } desired
-            && desired != (deployment.Spec?.Replicas ?? 1));
-
     /// <summary>The old ReplicaSets beyond the revision history limit.</summary>
     private static IReadOnlyList<ReplicaSet> Cleanable(Rollout rollout)
     {
@@ -190,8 +204,7 @@ public static class DeploymentPlan
 
     private static Deployment WithNewSetCondition(Deployment deployment, Rollout rollout, DateTimeOffset now)
     {
-        if (!DeploymentStatusPlan.HasDeadline(deployment) || deployment.IsBeingDeleted || rollout.Current is not { } current)
-            return deployment;
+        if (!DeploymentStatusPlan.HasDeadline(deployment) || rollout.Current is not { } current) return deployment;
         var status = deployment.Status ?? new DeploymentStatus();
         if (rollout.Created is not null)
             return deployment with

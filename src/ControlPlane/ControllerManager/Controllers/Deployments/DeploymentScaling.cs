@@ -7,13 +7,20 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
 /// middle of a rollout neither completes nor reverts it.</summary>
 internal static class DeploymentScaling
 {
+    /// <summary>Whether the ReplicaSet has pods, and was last scaled for another size of the Deployment.</summary>
+    public static bool IsPending(Rollout rollout, ReplicaSet set) => Rollout.SizeOf(set) > 0
+        && RevisionAnnotations.NumberOf(set, RevisionAnnotations.DesiredReplicas) is { } desired && desired != rollout.Bounds.Replicas;
+
     public static void Apply(Rollout rollout)
     {
         ReplicaSet[] active = [.. rollout.All.Where(s => Rollout.SizeOf(s) > 0)];
         if (active.Length <= 1)
         {
             var only = active.Length == 1 ? active[0] : rollout.Current ?? rollout.Old.LastOrDefault();
-            if (only is not null) rollout.Resize(only, rollout.Bounds.Replicas);
+            if (only is null) return;
+            // Unlike Kubernetes, this records the new size in a ReplicaSet that has it already. Otherwise the scaling would never end.
+            if (IsPending(rollout, only)) rollout.Rescale(only, rollout.Bounds.Replicas);
+            else rollout.Resize(only, rollout.Bounds.Replicas);
             return;
         }
         if (IsSaturated(rollout))
@@ -46,7 +53,7 @@ internal static class DeploymentScaling
             added += share;
         }
         sizes[0] = Math.Max(0, sizes[0] + toAdd - added);
-        for (var i = 0; i < ordered.Count; i++) rollout.Resize(ordered[i], sizes[i]);
+        for (var i = 0; i < ordered.Count; i++) rollout.Rescale(ordered[i], sizes[i]);
     }
 
     private static int Share(Rollout rollout, ReplicaSet set, int toAdd, int added)
@@ -59,7 +66,8 @@ internal static class DeploymentScaling
     private static int Fraction(Rollout rollout, ReplicaSet set)
     {
         if (rollout.Bounds.Replicas == 0) return -Rollout.SizeOf(set);
-        var madeFor = RevisionAnnotations.NumberOf(set, RevisionAnnotations.MaxReplicas) ?? rollout.Deployment.Status?.Replicas ?? 0;
+        var madeFor = RevisionAnnotations.NumberOf(set, RevisionAnnotations.MaxReplicas) ?? 0;
+        if (madeFor == 0) madeFor = rollout.Deployment.Status?.Replicas ?? 0;
         if (madeFor <= 0) return 0;
         var size = Rollout.SizeOf(set) * (double)rollout.Bounds.MaxTotal / madeFor;
         return (int)Math.Round(size, MidpointRounding.AwayFromZero) - Rollout.SizeOf(set);

@@ -23,7 +23,7 @@ public static class DeploymentStatusPlan
             .FirstOrDefault(c => c.Type == ReplicaFailure && c.Status == "True");
         return failure is null
             ? status with { Conditions = Without(status.Conditions, ReplicaFailure) }
-            : Set(status, ReplicaFailure, "True", failure.Reason ?? "", failure.Message ?? "", now);
+            : Set(status, ReplicaFailure, "True", failure.Reason ?? "", failure.Message ?? "", failure.LastTransitionTime?.Value ?? now);
     }
 
     /// <summary>Whether the rollout is complete: all pods have the current template and are available.</summary>
@@ -98,7 +98,8 @@ public static class DeploymentStatusPlan
         var who = current is null ? $"Deployment \"{deployment.Name}\"" : $"ReplicaSet \"{current.Name}\"";
         if (IsComplete(deployment, status))
             return Set(status, Progressing, "True", "NewReplicaSetAvailable", $"{who} has successfully progressed.", now);
-        // Old pods after a complete rollout mean that another has begun, even if the status of its first step was not written.
+        // Unlike Kubernetes, this takes old pods after a complete rollout to mean that another has begun, so that its deadline applies
+        // even if it makes no progress at all.
         if (known?.Reason == "NewReplicaSetAvailable" || MadeProgress(deployment.Status, status))
         {
             var moved = Set(status with { Conditions = Without(status.Conditions, Progressing) }, Progressing, "True", "ReplicaSetUpdated",

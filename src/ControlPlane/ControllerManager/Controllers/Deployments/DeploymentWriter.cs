@@ -17,6 +17,12 @@ internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events,
 
     public async Task ApplyAsync(Deployment deployment, DeploymentActions actions, CancellationToken cancellationToken)
     {
+        if (actions.Rollback is { } rollback)
+        {
+            await _deployments.UpdateAsync(rollback.Deployment, cancellationToken);
+            events.Event(deployment, rollback.EventType, rollback.Reason, rollback.Message);
+            return;
+        }
         if (actions.Create is { } set) await CreateAsync(deployment, set, cancellationToken);
         foreach (var update in actions.Update) await UpdateAsync(deployment, update, cancellationToken);
         var latest = actions.Revision is null ? deployment : await AnnotateAsync(deployment, actions, cancellationToken);
@@ -69,10 +75,11 @@ internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events,
     private async Task UpdateAsync(Deployment deployment, ReplicaSetUpdate update, CancellationToken cancellationToken)
     {
         await _sets.UpdateAsync(update.Set, cancellationToken);
-        if (update.Before == update.After) return;
-        var direction = update.After > update.Before ? "up" : "down";
-        events.Event(deployment, "Normal", "ScalingReplicaSet",
-            $"Scaled {direction} replica set {update.Set.Name} from {update.Before} to {update.After}");
+        foreach (var (from, to) in update.Sizes.Prepend(update.Before).Zip(update.Sizes))
+        {
+            events.Event(deployment, "Normal", "ScalingReplicaSet",
+                $"Scaled {(to > from ? "up" : "down")} replica set {update.Set.Name} from {from} to {to}");
+        }
     }
 
     private async Task DeleteAsync(ReplicaSet old, CancellationToken cancellationToken)

@@ -12,11 +12,14 @@ public static class RevisionAnnotations
     public const string History = "deployment.kubernetes.io/revision-history";
     public const string DesiredReplicas = "deployment.kubernetes.io/desired-replicas";
     public const string MaxReplicas = "deployment.kubernetes.io/max-replicas";
+    public const string RollbackTo = "deprecated.deployment.rollback.to";
+
+    private const int MaxHistoryLength = 2000;
 
     /// <summary>Annotations that are not copied to ReplicaSets.</summary>
     private static readonly HashSet<string> Own = new(StringComparer.Ordinal)
     {
-        WellKnownLabels.LastApplied, Revision, History, DesiredReplicas, MaxReplicas, "deprecated.deployment.rollback.to",
+        WellKnownLabels.LastApplied, Revision, History, DesiredReplicas, MaxReplicas, RollbackTo,
     };
 
     /// <summary>0 if the ReplicaSet has none.</summary>
@@ -42,9 +45,16 @@ public static class RevisionAnnotations
         var history = annotations.GetValueOrDefault(History, "")
             .Split(',', StringSplitOptions.RemoveEmptyEntries)
             .Append(had.ToString(CultureInfo.InvariantCulture));
-        annotations[History] = string.Join(',', history);
+        var text = string.Join(',', history);
+        while (text.Length > MaxHistoryLength) text = text[(text.IndexOf(',') + 1)..];
+        annotations[History] = text;
         return annotations;
     }
+
+    /// <summary>The annotations of a Deployment that returns to this ReplicaSet, which has kept those of its time.</summary>
+    public static IReadOnlyDictionary<string, string> AfterRollback(Deployment deployment, ReplicaSet set) =>
+        deployment.Annotations.Where(own => Own.Contains(own.Key)).Concat(set.Annotations.Where(kept => !Own.Contains(kept.Key)))
+            .ToDictionary(StringComparer.Ordinal);
 
     public static IReadOnlyDictionary<string, string> WithSize(IReadOnlyDictionary<string, string> annotations, int desired, int max) =>
         new Dictionary<string, string>(annotations, StringComparer.Ordinal)

@@ -9,6 +9,7 @@ internal sealed class Rollout
 {
     private readonly Dictionary<string, ReplicaSet> _originals;
     private readonly List<ReplicaSet> _sets;
+    private readonly List<(string Name, int Size)> _scalings = [];
 
     public Rollout(Deployment deployment, IEnumerable<ReplicaSet> sets)
     {
@@ -38,7 +39,7 @@ internal sealed class Rollout
 
     public IReadOnlyList<ReplicaSetUpdate> Updates =>
         [.. _sets.Where(s => _originals.TryGetValue(s.Name, out var before) && !ReferenceEquals(before, s)).Select(
-            s => new ReplicaSetUpdate(s, SizeOf(_originals[s.Name])))];
+            s => new ReplicaSetUpdate(s, SizeOf(_originals[s.Name])) { Sizes = SizesOf(s) })];
 
     public static int SizeOf(ReplicaSet set) => set.Spec?.Replicas ?? 1;
 
@@ -56,14 +57,19 @@ internal sealed class Rollout
 
     public void Replace(ReplicaSet set) => _sets[_sets.FindIndex(s => s.Name == set.Name)] = set;
 
-    /// <summary>Scales a ReplicaSet, and records the size of the Deployment in its annotations. False if nothing changes.</summary>
+    /// <summary>Scales a ReplicaSet. False if it has that size already.</summary>
     public bool Resize(ReplicaSet set, int size)
     {
-        var annotations = RevisionAnnotations.WithSize(set.Annotations, Bounds.Replicas, Bounds.MaxTotal);
-        var resized = SizeOf(set) != size;
-        if (!resized && RevisionAnnotations.Same(annotations, set.Annotations)) return false;
-        Replace(set with { Metadata = set.Metadata! with { Annotations = annotations }, Spec = set.Spec! with { Replicas = size } });
-        return resized;
+        if (SizeOf(set) == size) return false;
+        _scalings.Add((set.Name, size));
+        RecordBounds(set with { Spec = set.Spec! with { Replicas = size } });
+        return true;
+    }
+
+    /// <summary>Scales a ReplicaSet, and records the size of the Deployment even if that of the ReplicaSet stays the same.</summary>
+    public void Rescale(ReplicaSet set, int size)
+    {
+        if (!Resize(set, size) && !RevisionAnnotations.Same(AnnotationsWithBounds(set), set.Annotations)) RecordBounds(set);
     }
 
     /// <summary>The size to which the current ReplicaSet can be scaled without exceeding the surge.</summary>
@@ -73,4 +79,12 @@ internal sealed class Rollout
         var room = Bounds.MaxTotal - SizeOf(All);
         return room <= 0 ? currentSize : currentSize + Math.Min(room, Bounds.Replicas - currentSize);
     }
+
+    private int[] SizesOf(ReplicaSet set) => [.. _scalings.Where(scaling => scaling.Name == set.Name).Select(scaling => scaling.Size)];
+
+    private void RecordBounds(ReplicaSet set) =>
+        Replace(set with { Metadata = set.Metadata! with { Annotations = AnnotationsWithBounds(set) } });
+
+    private IReadOnlyDictionary<string, string> AnnotationsWithBounds(ReplicaSet set) =>
+        RevisionAnnotations.WithSize(set.Annotations, Bounds.Replicas, Bounds.MaxTotal);
 }

@@ -123,6 +123,46 @@ public sealed class DeploymentStepTests
         Assert.Equal(deleted, Images(Plan(deployment, old, Set(9, 10, 10)).Delete));
     }
 
+    [Theory]
+    [InlineData("0", "v2", "Rolled back deployment \"web\" to revision 2")]
+    [InlineData("1", "v1", "Rolled back deployment \"web\" to revision 1")]
+    [InlineData("5", "v9", "Unable to find the revision to rollback to.")]
+    [InlineData("9", "v9", "The rollback revision contains the same template as current deployment \"web\"")]
+    public void TheRollbackAnnotationRestoresATemplateAndIsRemoved(string revision, string image, string message)
+    {
+        var annotations = new Dictionary<string, string> { [RevisionAnnotations.RollbackTo] = revision };
+        var deployment = Web with { Metadata = Web.Metadata! with { Annotations = annotations } };
+        var rollback = Plan(deployment, Set(1, 0, 0), Set(2, 0, 0), Set(9, 10, 10)).Rollback!;
+        var template = rollback.Deployment.Spec!.Template!;
+        Assert.Equal((image, message), (template.Spec!.Containers[0].Image, rollback.Message));
+        Assert.Equal(App, template.Metadata!.Labels);
+        Assert.Empty(rollback.Deployment.Annotations);
+    }
+
+    [Fact]
+    public void TheHistoryOfRevisionsLosesItsOldestEntriesAt2000Characters()
+    {
+        var history = string.Join(',', Enumerable.Range(1000, 400));
+        var annotations = new Dictionary<string, string> { [RevisionAnnotations.Revision] = "1400", [RevisionAnnotations.History] = history };
+        var set = new ReplicaSet { Metadata = new() { Annotations = annotations } };
+        Assert.Equal(string.Join(',', Enumerable.Range(1001, 400)),
+            RevisionAnnotations.ForCurrent(Web, set, 1402)[RevisionAnnotations.History]);
+    }
+
+    [Fact]
+    public void UnavailableAndSparePodsAreRemovedInTwoScalings() =>
+        Assert.Equal([7, 3], Assert.Single(Plan(Web, Set(1, 8, 7), Set(9, 5, 5)).Update).Sizes);
+
+    [Fact]
+    public void AScalingEndsIfTheOnlyActiveSetHasTheNewSizeAlready()
+    {
+        var update = Assert.Single(Plan(Web with { Spec = Web.Spec! with { Replicas = 7 } }, Set(1, 7, 7)).Update);
+        Assert.Equal("7", update.Set.Annotations[RevisionAnnotations.DesiredReplicas]);
+    }
+
+    [Fact]
+    public void ANewSurgeAloneChangesNoSet() => Assert.Empty(Plan(Deployment(10, "v9", 5, 2), Set(9, 10, 10)).Update);
+
     private static DeploymentActions Plan(Deployment deployment, params ReplicaSet[] sets) =>
         DeploymentPlan.For(deployment, sets, new Dictionary<string, int>(), Now);
 
