@@ -100,12 +100,12 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
             owner with { Spec = spec with { Template = Takeover.Template(spec.Template), MinReadySeconds = default } },
         "StatefulSet" when copied.As<StatefulSet>() is { Spec: { } spec } owner => owner with
         {
-            Spec = spec with { Template = Revise(owner, kind, spec.Template), MinReadySeconds = default },
+            Spec = spec with { Template = Revise(owner, spec.Template), MinReadySeconds = default },
             Status = new(),
         },
         "DaemonSet" when copied.As<DaemonSet>() is { Spec: { } spec } owner => owner with
         {
-            Spec = spec with { Template = Revise(owner, kind, spec.Template), MinReadySeconds = default },
+            Spec = spec with { Template = Revise(owner, spec.Template), MinReadySeconds = default },
             Status = new(),
         },
         "Job" when copied.As<Job>() is { Spec: { } spec } owner =>
@@ -119,11 +119,10 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
     private KubeNode Adapt(KubeNode node) => _nodes[node.Name] = Takeover.Node(node, node.InternalIPs.FirstOrDefault() ?? NewAddress());
 
     /// <summary>ControllerRevisions are not copied, so all pods of a set count as up to date.</summary>
-    private PodTemplateSpec Revise(IKubeObject owner, string kind, PodTemplateSpec? copied)
+    private PodTemplateSpec Revise(IKubeObject owner, PodTemplateSpec? copied)
     {
         var template = Takeover.Template(copied);
-        var plan = RevisionPlan.For(owner, kind, template, DaemonPods.HashLabel, [], 0, null, new HashSet<string>(StringComparer.Ordinal));
-        _revisions[owner.Uid] = plan.Current.Labels[DaemonPods.HashLabel];
+        _revisions[owner.Uid] = RevisionPlan.FirstPodLabel(owner, template);
         return template;
     }
 

@@ -207,11 +207,14 @@ public sealed class CacheLagTests
             Spec = new() { Schedule = "* * * * *", ConcurrencyPolicy = "Forbid" },
             Status = new() { LastScheduleTime = last },
         });
-        await world.CreateAsync(CronJobPlan.For(cron with { Status = new() { LastScheduleTime = last.AddMinutes(-1) } }, [], last).Create!);
+        var previous = CronJobPlan.For(cron with { Status = new() { LastScheduleTime = last.AddMinutes(-1) } }, [], last).Create!;
+        var status = CronJobPlan.Started(new(), await world.CreateAsync(previous), last);
+        await world.Client.Resource<CronJob>().UpdateStatusAsync(cron with { Status = status }, default);
+        await world.UntilCachedAsync<CronJob>(c => c.Status?.Active is not null);
 
         world.Resume();
 
-        await world.UntilCachedAsync<CronJob>(c => c.ResourceVersion != cron.ResourceVersion);
+        await world.Api.UntilAsync(() => world.All<Event>().Any(e => e.Reason is "JobAlreadyActive" or "MissingJob"), "a decision");
         Assert.Single(world.All<Job>());
     }
 

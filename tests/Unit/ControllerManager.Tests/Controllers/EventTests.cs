@@ -114,6 +114,7 @@ public sealed class EventTests
             Metadata = Web with { Name = "data-web-0", OwnerReferences = [ControllerReference.To(other)] },
             Spec = new(),
         });
+        await world.UntilCachedAsync<PersistentVolumeClaim>(_ => true);
         await world.CreateAsync(new StatefulSet
         {
             Metadata = Web,

@@ -1,6 +1,5 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
@@ -24,77 +23,72 @@ public sealed class CronJobController : KeyedController
         var crons = Watch<CronJob>();
         var jobs = Watch<Job>();
         (_crons, _jobs) = (crons.Lister, jobs.Lister);
+        // An older status lacks the Job that was just started.
+        WaitForOwnWrites<CronJob>();
         crons.AddHandler(c => Queue.Add(c.Key), Changed, c => Queue.CancelDelay(c.Key));
         Resync(crons, c => Queue.Add(c.Key));
-        jobs.AddHandler(EnqueueOwner, (_, j) => EnqueueOwner(j), EnqueueOwner);
+        jobs.AddHandler(EnqueueOwner, (before, _) => EnqueueOwner(before), EnqueueOwner);
+        jobs.AddHandler(updated: (_, now) => EnqueueOwner(now));
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_crons.Get(key) is not { } cron) return;
-        CronJobPlan plan;
-        try
-        {
-            plan = await PlanAsync(cron, cancellationToken);
-        }
-        catch (FormatException e)
-        {
-            if (cron.Spec?.TimeZone is { Length: > 0 } zone && TimeZones.Find(zone) is null)
-                Events.Event(cron, "Warning", "UnknownTimeZone", $"invalid timeZone: \"{zone}\": unknown time zone {zone}");
-            else
-                Events.Event(cron, "Warning", "UnparseableSchedule", $"unparseable schedule: \"{cron.Spec?.Schedule}\" : {e.Message}");
-            return;
-        }
-        try
-        {
-            foreach (var job in plan.Replace) await DeleteAsync(cron, job, cancellationToken);
-            if (plan.Create is { } created) await CreateAsync(cron, created, plan.Status.LastScheduleTime?.Value, cancellationToken);
-        }
-        catch (StatusException)
-        {
-            // The start remains due. Deleting expired Jobs may free the quota that it needs.
-            var notStarted = plan.Status with { LastScheduleTime = cron.Status?.LastScheduleTime };
-            await FinishAsync(cron, plan with { Status = notStarted }, cancellationToken);
-            throw;
-        }
-        await FinishAsync(cron, plan, cancellationToken);
-    }
-
-    /// <summary>Expired Jobs are deleted last, so that one that cannot be deleted does not stop the CronJob.</summary>
-    private async Task FinishAsync(CronJob cron, CronJobPlan plan, CancellationToken cancellationToken)
-    {
+        var plan = CronJobPlan.For(cron, await JobsOfAsync(cron, cancellationToken), Now);
+        EnqueueAt(key, plan.CheckAgainAt);
         foreach (var (type, reason, message) in plan.Events) Events.Event(cron, type, reason, message);
-        if (!Statuses.Same(cron.Status, plan.Status))
-            await Client.Resource<CronJob>().UpdateStatusAsync(cron with { Status = plan.Status }, cancellationToken);
-        EnqueueAt(cron.Key, plan.CheckAgainAt);
-        await ForEachAsync(plan.Expired, job => DeleteAsync(cron, job, cancellationToken));
+        var status = plan.Status;
+        try
+        {
+            foreach (var job in plan.Replace)
+            {
+                await DeleteAsync(cron, job, cancellationToken);
+                status = CronJobPlan.Without(status, job.Uid);
+            }
+
+            if (plan.Create is { } wanted && await CreateAsync(cron, wanted, plan.Due, cancellationToken) is { } created)
+                status = CronJobPlan.Started(status, created, plan.Due);
+        }
+        finally
+        {
+            if (!Statuses.Same(cron.Status, status))
+                await Client.Resource<CronJob>().UpdateStatusAsync(cron with { Status = status }, cancellationToken);
+            // Expired Jobs are deleted even if the new one was refused, because that may free the quota that it needs.
+            await ForEachAsync(plan.Expired, job => DeleteAsync(cron, job, cancellationToken));
+        }
     }
 
-    /// <summary>Before a Job starts, the concurrency policy must see the previous one, which may not be in the cache yet.</summary>
-    private async Task<CronJobPlan> PlanAsync(CronJob cron, CancellationToken cancellationToken)
+    /// <summary>An active Job that is not in the cache is read from the API server, because it may just have been created.</summary>
+    private async Task<List<Job>> JobsOfAsync(CronJob cron, CancellationToken cancellationToken)
     {
-        var jobs = _jobs.OwnedBy(cron);
-        var plan = CronJobPlan.For(cron, jobs, Now);
-        if (plan.Create is null || cron.Status?.LastScheduleTime is not { } last) return plan;
-        var name = CronJobPlan.JobName(cron, last.Value);
-        if (jobs.Any(j => j.Name == name)) return plan;
-        var previous = await Client.Resource<Job>().FindAsync(cron.Namespace, name, cancellationToken);
-        return previous?.IsControlledBy(cron) == true ? CronJobPlan.For(cron, [.. jobs, previous], Now) : plan;
+        var jobs = _jobs.OwnedBy(cron).ToList();
+        foreach (var active in (cron.Status?.Active ?? []).ExceptBy(jobs.Select(j => j.Uid), j => j.Uid).ToList())
+        {
+            if (active.Name is not { Length: > 0 } name) continue;
+            if (await Client.Resource<Job>().FindAsync(cron.Namespace, name, cancellationToken) is { } job && job.Uid == active.Uid)
+                jobs.Add(job);
+        }
+
+        return jobs;
     }
 
-    private async Task CreateAsync(CronJob cron, Job job, DateTimeOffset? due, CancellationToken cancellationToken)
+    /// <returns>The Job, or null if another owner has a Job of this name.</returns>
+    private async Task<Job?> CreateAsync(CronJob cron, Job job, DateTimeOffset due, CancellationToken cancellationToken)
     {
         try
         {
-            await Client.Resource<Job>().CreateAsync(job, cancellationToken);
-            if (Now - due is { } skew) _skew.Observe(skew.TotalSeconds);
+            var created = await Client.Resource<Job>().CreateAsync(job, cancellationToken);
+            _skew.Observe((Now - due).TotalSeconds);
             Events.Event(cron, "Normal", "SuccessfulCreate", $"Created job {job.Name}");
+            return created;
         }
-        catch (StatusException e) when (e.IsAlreadyExists || e.IsNamespaceTerminating)
+        catch (StatusException e) when (e.IsAlreadyExists)
         {
-            // The Job exists already, or the namespace is being terminated.
+            // An earlier reconcile may have created it, and then failed to write the status.
+            var existing = await Client.Resource<Job>().GetAsync(job.Namespace, job.Name, cancellationToken);
+            return existing.IsControlledBy(cron) ? existing : null;
         }
-        catch (StatusException e)
+        catch (StatusException e) when (!e.IsNamespaceTerminating)
         {
             Events.Event(cron, "Warning", "FailedCreate", $"Error creating job: {e.Message}");
             throw;
@@ -116,7 +110,7 @@ public sealed class CronJobController : KeyedController
         }
         catch (StatusException e)
         {
-            Events.Event(cron, "Warning", "FailedDelete", $"Error deleting job {job.Name}: {e.Message}");
+            Events.Event(cron, "Warning", "FailedDelete", $"Deleted job: {e.Message}");
             throw;
         }
     }
@@ -127,21 +121,8 @@ public sealed class CronJobController : KeyedController
     {
         var isRescheduled = before.Uid == now.Uid
             && (before.Spec?.Schedule, before.Spec?.TimeZone) != (now.Spec?.Schedule, now.Spec?.TimeZone);
-        if (isRescheduled && NextStart(now) is { } next) EnqueueAt(now.Key, next);
+        if (isRescheduled && CronJobPlan.For(now, [], Now).CheckAgainAt is { } next) EnqueueAt(now.Key, next);
         else Queue.Add(now.Key);
-    }
-
-    private DateTimeOffset? NextStart(CronJob cron)
-    {
-        try
-        {
-            return CronJobPlan.For(cron, [], Now).CheckAgainAt;
-        }
-        catch (FormatException)
-        {
-            // The next reconcile reports the invalid schedule.
-            return null;
-        }
     }
 
     private void EnqueueOwner(Job job)

@@ -11,13 +11,17 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.CronJobs;
 /// <summary>The next step of a CronJob: the Job to create, the Jobs to delete, and when to check again.</summary>
 public sealed record CronJobPlan
 {
-    /// <summary>Missed start times are counted up to this number.</summary>
-    private const int ManyMissed = 100;
+    /// <summary>More missed start times than this cause a warning.</summary>
+    private const int MaxMissed = 100;
     private const string ScheduledKey = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
+    /// <summary>The status before any Job is replaced or created.</summary>
     public required CronJobStatus Status { get; init; }
 
     public Job? Create { get; init; }
+
+    /// <summary>The scheduled time of the new Job.</summary>
+    public DateTimeOffset Due { get; init; }
 
     /// <summary>The running Jobs that must be deleted before the new one is created.</summary>
     public IReadOnlyList<Job> Replace { get; init; } = [];
@@ -30,90 +34,38 @@ public sealed record CronJobPlan
     public DateTimeOffset? CheckAgainAt { get; init; }
 
     /// <param name="jobs">The Jobs of this CronJob.</param>
-    /// <exception cref="FormatException">The schedule or its time zone is invalid.</exception>
     public static CronJobPlan For(CronJob cron, IReadOnlyCollection<Job> jobs, DateTimeOffset now)
     {
         var events = new List<(string, string, string)>();
-        var status = Settled(cron, jobs, events);
-        var plan = new CronJobPlan { Status = status, Expired = History(cron, jobs), Events = events };
-        if (cron.IsBeingDeleted || cron.Spec?.Suspend == true) return plan;
-        var schedule = CronSchedule.Parse(cron.Spec?.Schedule ?? "", cron.Spec?.TimeZone);
+        var expired = History(cron, jobs);
+        var plan = new CronJobPlan { Status = Settled(cron, jobs, expired, events), Expired = expired, Events = events };
+        if (cron.IsBeingDeleted || ScheduleOf(cron, events) is not { } schedule) return plan;
+
         var last = cron.Status?.LastScheduleTime?.Value ?? cron.Metadata?.CreationTimestamp?.Value ?? now;
-        var latest = schedule.Latest(last, now);
-        plan = plan with { CheckAgainAt = schedule.Next(latest ?? last) };
-        if (latest is null && plan.CheckAgainAt is null)
-            events.Add(("Warning", "InvalidSchedule", $"invalid schedule: {cron.Spec?.Schedule} : no date matches it"));
-        var earliest = cron.Spec?.StartingDeadlineSeconds is { } limit && last.PlusSeconds(limit) < now ? now.AddSeconds(-limit) : last;
-        if (latest is not { } due || due < earliest) return plan;
-        if (HasMissedMany(schedule, earliest, due))
-            events.Add(("Warning", "TooManyMissedTimes",
-                "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew"));
-        return Start(cron, jobs, plan, due, events);
-    }
+        plan = plan with { CheckAgainAt = schedule.Next(schedule.Latest(last, now) ?? last) };
+        if (DueTime(cron, schedule, last, now, events) is not { } due) return plan;
 
-    /// <summary>The name follows from the scheduled time, so that no Job is created twice for the same time.</summary>
-    public static string JobName(CronJob cron, DateTimeOffset due) => $"{cron.Name}-{due.ToUnixTimeSeconds() / 60}";
-
-    private static CronJobPlan Start(CronJob cron, IReadOnlyCollection<Job> jobs, CronJobPlan plan, DateTimeOffset due,
-        List<(string, string, string)> events)
-    {
-        var active = Active(cron, jobs).ToList();
-        if (jobs.Any(j => j.Name == JobName(cron, due))) return plan with { Status = plan.Status with { LastScheduleTime = due } };
+        // The concurrency policy applies only to the Jobs in the status, and so not to those from `kubectl create job --from`.
+        var active = plan.Status.Active ?? [];
+        if (active.Any(j => j.Name == JobName(cron, due))) return plan;
         if (cron.Spec?.ConcurrencyPolicy == "Forbid" && active.Count > 0)
         {
             events.Add(("Normal", "JobAlreadyActive",
                 "Not starting job because prior execution is running and concurrency policy is Forbid"));
             return plan;
         }
-        return plan with
-        {
-            Create = JobOf(cron, due),
-            Replace = cron.Spec?.ConcurrencyPolicy == "Replace" ? active : [],
-            Status = plan.Status with { LastScheduleTime = due },
-        };
+
+        var replaced = cron.Spec?.ConcurrencyPolicy == "Replace" ? jobs.Where(j => active.Any(a => a.Uid == j.Uid)) : [];
+        return plan with { Create = JobOf(cron, due), Due = due, Replace = [.. replaced] };
     }
 
-    /// <summary>The concurrency policy does not apply to Jobs that a user has started, with <c>kubectl create job --from</c>.</summary>
-    private static IEnumerable<Job> Active(CronJob cron, IReadOnlyCollection<Job> jobs) => jobs.Where(j => !JobVerdict.IsFinished(j.Status)
-        && (j.Annotations.ContainsKey(ScheduledKey) || cron.Status?.Active?.Any(known => known.Uid == j.Uid) == true));
+    /// <summary>The name follows from the scheduled time, so that no Job is created twice for the same time.</summary>
+    public static string JobName(CronJob cron, DateTimeOffset due) => $"{cron.Name}-{due.ToUnixTimeSeconds() / 60}";
 
-    private static bool HasMissedMany(CronSchedule schedule, DateTimeOffset from, DateTimeOffset due)
+    /// <summary>The status after the Job for this time was created.</summary>
+    public static CronJobStatus Started(CronJobStatus status, Job job, DateTimeOffset due)
     {
-        for (var missed = 0; missed <= ManyMissed; missed++)
-        {
-            if (schedule.Next(from) is not { } next || next >= due) return false;
-            from = next;
-        }
-        return true;
-    }
-
-    private static CronJobStatus Settled(CronJob cron, IReadOnlyCollection<Job> jobs, List<(string, string, string)> events)
-    {
-        var status = cron.Status ?? new CronJobStatus();
-        foreach (var known in status.Active ?? [])
-        {
-            var job = jobs.FirstOrDefault(j => j.Uid == known.Uid);
-            if (job is null) events.Add(("Normal", "MissingJob", $"Active job went missing: {known.Name}"));
-            else if (JobVerdict.IsFinished(job.Status))
-                events.Add(("Normal", "SawCompletedJob",
-                    $"Saw completed job: {job.Name}, condition: {(JobVerdict.Find(job.Status, "Complete") is not null ? "Complete" : "Failed")}"));
-        }
-        foreach (var job in jobs.Where(j => !JobVerdict.IsFinished(j.Status)).ExceptBy(Active(cron, jobs).Select(j => j.Uid), j => j.Uid))
-            events.Add(("Warning", "UnexpectedJob", $"Saw a job that the controller did not create or forgot: {job.Name}"));
-        var succeeded = jobs.Where(j => JobVerdict.Find(j.Status, "Complete") is not null)
-            .Select(j => j.Status!.CompletionTime?.Value)
-            .Max();
-        var last = succeeded is { } at && (status.LastSuccessfulTime is not { } before || at > before.Value)
-            ? (Time)at
-            : status.LastSuccessfulTime;
-        // A reference keeps its resource version, or every change of a Job would also change the CronJob.
-        IReadOnlyList<ObjectReference> active = [.. Active(cron, jobs).OrderBy(j => j.Name, StringComparer.Ordinal)
-            .Select(j => status.Active?.FirstOrDefault(known => known.Uid == j.Uid) ?? Reference(j))];
-        return status with { Active = active.Count == 0 ? null : active, LastSuccessfulTime = last };
-    }
-
-    private static ObjectReference Reference(Job job) =>
-        new()
+        var reference = new ObjectReference
         {
             ApiVersion = "batch/v1",
             Kind = "Job",
@@ -122,20 +74,105 @@ public sealed record CronJobPlan
             Uid = job.Uid,
             ResourceVersion = job.ResourceVersion,
         };
+        return status with { Active = [.. status.Active ?? [], reference], LastScheduleTime = due };
+    }
 
-    private static IReadOnlyList<Job> History(CronJob cron, IReadOnlyCollection<Job> jobs)
+    /// <summary>The status after a Job has finished or was deleted.</summary>
+    public static CronJobStatus Without(CronJobStatus status, string? uid)
+    {
+        var active = (status.Active ?? []).Where(j => j.Uid != uid).ToList();
+        return status with { Active = active.Count == 0 ? null : active };
+    }
+
+    /// <returns>Null if the CronJob is suspended or its schedule is invalid.</returns>
+    private static CronSchedule? ScheduleOf(CronJob cron, List<(string, string, string)> events)
+    {
+        if (cron.Spec?.TimeZone is { Length: > 0 } zone && TimeZones.Find(zone) is null)
+        {
+            events.Add(("Warning", "UnknownTimeZone", $"invalid timeZone: \"{zone}\": unknown time zone {zone}"));
+            return null;
+        }
+
+        try
+        {
+            return cron.Spec?.Suspend == true ? null : CronSchedule.Parse(cron.Spec?.Schedule ?? "", cron.Spec?.TimeZone);
+        }
+        catch (FormatException e)
+        {
+            events.Add(("Warning", "UnparseableSchedule", $"unparseable schedule: \"{cron.Spec?.Schedule}\" : {e.Message}"));
+            return null;
+        }
+    }
+
+    /// <summary>The most recent start time that is still within the starting deadline, or null.</summary>
+    private static DateTimeOffset? DueTime(CronJob cron, CronSchedule schedule, DateTimeOffset last, DateTimeOffset now,
+        List<(string, string, string)> events)
+    {
+        // Unlike Kubernetes, an `@every` interval does not start again at the deadline. With a shorter deadline it would never end.
+        if (cron.Spec?.StartingDeadlineSeconds is { } deadline && last.PlusSeconds(deadline) < now)
+            last = schedule.Latest(last, now.AddSeconds(-deadline)) ?? last;
+        if (schedule.Next(last) is not { } first)
+        {
+            events.Add(("Warning", "InvalidSchedule",
+                $"invalid schedule: {cron.Spec?.Schedule} : time difference between two schedules is less than 1 second"));
+            return null;
+        }
+
+        if (now < first) return null;
+        if (schedule.Next(first) is not { } second || now < second) return first;
+
+        // As in Kubernetes, the first interval stands for all. An irregular schedule can therefore skip the start times that it missed.
+        var interval = second - first;
+        var missed = ((now - first).Ticks / interval.Ticks) + 1;
+        var due = schedule.Latest(first.AddTicks((missed - 2) * interval.Ticks), now);
+        if (due is not null && missed > MaxMissed)
+            events.Add(("Warning", "TooManyMissedTimes",
+                "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew"));
+        return due;
+    }
+
+    private static CronJobStatus Settled(CronJob cron, IReadOnlyCollection<Job> jobs, List<Job> expired,
+        List<(string, string, string)> events)
+    {
+        var status = cron.Status ?? new CronJobStatus();
+        foreach (var job in jobs)
+        {
+            var isActive = status.Active?.Any(j => j.Uid == job.Uid) == true;
+            if (!JobVerdict.IsFinished(job.Status))
+            {
+                if (!isActive)
+                    events.Add(("Warning", "UnexpectedJob", $"Saw a job that the controller did not create or forgot: {job.Name}"));
+                continue;
+            }
+
+            var isComplete = JobVerdict.Find(job.Status, "Complete") is not null;
+            if (isActive && !expired.Exists(j => j.Uid == job.Uid))
+                events.Add(("Normal", "SawCompletedJob",
+                    $"Saw completed job: {job.Name}, condition: {(isComplete ? "Complete" : "Failed")}"));
+            status = Without(status, job.Uid);
+            if (isComplete && job.Status!.CompletionTime?.Value > (status.LastSuccessfulTime?.Value ?? DateTimeOffset.MinValue))
+                status = status with { LastSuccessfulTime = job.Status.CompletionTime };
+        }
+
+        foreach (var missing in (status.Active ?? []).ExceptBy(jobs.Select(j => j.Uid), j => j.Uid))
+        {
+            events.Add(("Normal", "MissingJob", $"Active job went missing: {missing.Name}"));
+            status = Without(status, missing.Uid);
+        }
+
+        return status;
+    }
+
+    private static List<Job> History(CronJob cron, IReadOnlyCollection<Job> jobs)
     {
         return [.. Oldest("Complete", cron.Spec?.SuccessfulJobsHistoryLimit ?? 3),
             .. Oldest("Failed", cron.Spec?.FailedJobsHistoryLimit ?? 1)];
 
-        IEnumerable<Job> Oldest(string condition, int keep)
-        {
-            var ended = jobs.Where(j => !j.IsBeingDeleted && JobVerdict.Find(j.Status, condition) is not null)
-                .OrderBy(j => j.Status?.StartTime?.Value)
-                .ThenBy(j => j.Name, StringComparer.Ordinal)
-                .ToList();
-            return ended.Take(Math.Max(0, ended.Count - keep));
-        }
+        IEnumerable<Job> Oldest(string condition, int keep) => jobs.Where(j => JobVerdict.Find(j.Status, condition) is not null)
+            .OrderBy(j => j.Status?.StartTime?.Value ?? DateTimeOffset.MaxValue)
+            .ThenBy(j => j.Name, StringComparer.Ordinal)
+            .SkipLast(keep)
+            .Where(j => !j.IsBeingDeleted);
     }
 
     private static Job JobOf(CronJob cron, DateTimeOffset due)

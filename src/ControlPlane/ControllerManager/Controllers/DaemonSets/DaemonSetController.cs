@@ -1,11 +1,15 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Ownership;
+using MiniKube.Machinery.Controllers.Pods;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.DaemonSets;
 
@@ -17,7 +21,10 @@ public sealed class DaemonSetController : KeyedController
     private readonly ILister<Node> _nodes;
     private readonly OwnedObjects<DaemonSet, ControllerRevision> _revisions;
     private readonly RevisionWriter _revisionWriter;
-    private readonly FailedPodBackoff _backoff = new();
+
+    /// <summary>The back-off of each set. It starts again with each generation.</summary>
+    private readonly ConcurrentDictionary<string, (string Uid, long? Generation, FailedPodBackoff Nodes)> _backoffs =
+        new(StringComparer.Ordinal);
 
     public DaemonSetController(ControllerContext context)
         : base(context, "daemonset-controller", workers: 2)
@@ -33,60 +40,71 @@ public sealed class DaemonSetController : KeyedController
         WaitForOwnWrites<Pod>();
         EnqueueOnChange(sets);
         EnqueueOnFreedName(revisions);
-        nodes.AddHandler(_ => EnqueueAll(), (old, now) => { if (Matters(old, now)) EnqueueAll(); }, _ => EnqueueAll());
+        Watch<Pod>().IndexByNode();
+        nodes.AddHandler(EnqueueAffected, (old, now) => { if (Matters(old, now)) EnqueueAffected(now); });
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_sets.Get(key) is not { IsBeingDeleted: false, Spec.Template: { } template } set)
         {
-            _backoff.Forget(key);
+            _backoffs.TryRemove(key, out _);
             return;
         }
         var (pods, upToDate) = await _pods.ClaimAsync(set, cancellationToken);
-        var (known, _) = await _revisions.ClaimAsync(set, cancellationToken, mayAdopt: r => r.Labels.ContainsKey(DaemonPods.HashLabel));
-        var hashesInUse = pods.Select(p => p.Labels.GetValueOrDefault(DaemonPods.HashLabel)).ToHashSet(StringComparer.Ordinal);
-        var inUse = known.Where(r => hashesInUse.Contains(HashOf(r))).Select(r => r.Name).ToHashSet(StringComparer.Ordinal);
-        var revisions = RevisionPlan.For(set, "DaemonSet", template, DaemonPods.HashLabel, known, set.Spec.RevisionHistoryLimit ?? 10,
-            set.Status?.CollisionCount, inUse);
-        await _revisionWriter.ApplyAsync(set, set.Spec.Selector, revisions, cancellationToken);
-        var hash = HashOf(revisions.Current);
+        var (known, _) = await _revisions.ClaimAsync(set, cancellationToken);
+        var revisions = RevisionPlan.ForDaemonSet(set, template, known, pods.Select(DaemonPods.HashOf).OfType<string>().ToHashSet());
+        var hash = DaemonPods.HashOf(revisions.Current)!;
+        if (revisions.HasDuplicates && await RelabelAsync(pods, hash, cancellationToken)) return;
+        if (!await _revisionWriter.TryApplyAsync(set, set.Spec.Selector, revisions, cancellationToken))
+        {
+            var collided = (set.Status ?? new()) with { CollisionCount = (set.Status?.CollisionCount ?? 0) + 1 };
+            await Client.Resource<DaemonSet>().UpdateStatusAsync(set with { Status = collided }, cancellationToken);
+            return;
+        }
+
         EnqueueAt(key, NextAvailable(set, pods));
         try
         {
-            if (upToDate) await ActAsync(key, set, Plan(key, set, pods, hash), cancellationToken);
+            if (upToDate) await ActAsync(set, pods, hash, cancellationToken);
         }
         finally
         {
             // The status must follow the existing pods even while a quota or a policy refuses the next one.
             var status = DaemonSetPlan.Status(set, _nodes.List(), pods, hash, Now);
+            if (upToDate) status = status with { ObservedGeneration = set.Metadata?.Generation };
             if (!Statuses.Same(set.Status, status))
                 await Client.Resource<DaemonSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
         }
     }
 
-    /// <summary>A user can remove the label, but the name ends with the same hash.</summary>
-    private static string HashOf(ControllerRevision revision) =>
-        revision.Labels.GetValueOrDefault(DaemonPods.HashLabel) ?? revision.Name.Split('-')[^1];
-
-    /// <summary>The terminated pods of all nodes share one back-off. While they wait, new nodes and updates are not delayed.</summary>
-    private DaemonSetPlan Plan(string key, DaemonSet set, IReadOnlyCollection<Pod> pods, string hash)
+    private async Task ActAsync(DaemonSet set, IReadOnlyCollection<Pod> pods, string hash, CancellationToken cancellationToken)
     {
-        var plan = DaemonSetPlan.For(set, _nodes.List(), pods, hash, Now);
-        if (_backoff.Admit(key, plan.Delete, SteadyNow).RetryAt is not { } retryAt) return plan;
-        EnqueueAfter(key, retryAt - SteadyNow);
-        return DaemonSetPlan.For(set, _nodes.List(), pods, hash, Now, isBackingOff: true);
+        var generation = set.Status?.ObservedGeneration;
+        var backoff = _backoffs.TryGetValue(set.Key, out var known) && (known.Uid, known.Generation) == (set.Uid, generation)
+            ? known.Nodes
+            : FailedPodBackoff.None;
+        var plan = DaemonSetPlan.For(set, _nodes.List(), pods, hash, Now, backoff.At(SteadyNow));
+        _backoffs[set.Key] = (set.Uid, generation, backoff.After(plan.FailedOn, SteadyNow));
+        EnqueueAfter(set.Key, plan.RetryAfter);
+        foreach (var (type, reason, message) in plan.Events) Events.Event(set, type, reason, message);
+        var notCreated = await _pods.CreateAsync(set, plan.Create, cancellationToken, DaemonPods.NodeOf);
+        var notDeleted = await _pods.DeleteAsync(set, plan.Delete, cancellationToken);
+        if ((notCreated ?? notDeleted) is { } failure) throw failure;
     }
 
-    private async Task ActAsync(string key, DaemonSet set, DaemonSetPlan plan, CancellationToken cancellationToken)
+    /// <summary>Gives the pods the hash of the revision that is kept, before its duplicates are deleted.</summary>
+    /// <returns>Whether a pod was changed. Its event enqueues the set again.</returns>
+    private async Task<bool> RelabelAsync(IEnumerable<Pod> pods, string hash, CancellationToken cancellationToken)
     {
-        foreach (var (reason, message) in plan.Events)
-            Events.Event(set, reason == "FailedDaemonPod" ? "Warning" : "Normal", reason, message);
-        var failure = plan.Delete.Count > 0
-            ? await _pods.DeleteAsync(set, plan.Delete, cancellationToken)
-            : await _pods.CreateAsync(set, plan.Create, cancellationToken, DaemonPods.NodeOf);
-        if (failure is not null) throw failure;
-        if (plan.Delete.Count > 0 && plan.Create.Count > 0) Queue.Add(key);
+        var others = pods.Where(p => DaemonPods.HashOf(p) != hash).ToList();
+        await ForEachAsync(others, pod =>
+        {
+            var metadata = new JsonObject { ["uid"] = pod.Uid, ["labels"] = new JsonObject { [DaemonPods.HashLabel] = hash } };
+            var patch = new JsonObject { ["metadata"] = metadata };
+            return Client.Resource<Pod>().PatchAsync(pod.Namespace, pod.Name, PatchKind.Merge, patch, null, cancellationToken);
+        });
+        return others.Count > 0;
     }
 
     private DateTimeOffset? NextAvailable(DaemonSet set, IEnumerable<Pod> pods) =>
@@ -97,8 +115,16 @@ public sealed class DaemonSetController : KeyedController
         || !(old.Spec?.Taints ?? []).Select(t => (t.Key, t.Value, t.Effect)).SequenceEqual(
             (now.Spec?.Taints ?? []).Select(t => (t.Key, t.Value, t.Effect)));
 
-    private void EnqueueAll()
+    /// <summary>As in Kubernetes, only the sets that gain or lose a pod on this node, or that have misscheduled pods, are enqueued. The
+    /// status of the others, and of all after a node was deleted, follows with the next change of a pod.</summary>
+    private void EnqueueAffected(Node node)
     {
-        foreach (var set in _sets.List()) Queue.Add(set.Key);
+        var owners = _pods.Lister.OnNode(node.Name).Select(p => p.ControllerRef?.Uid).ToHashSet(StringComparer.Ordinal);
+        foreach (var set in _sets.List())
+        {
+            var (shouldRun, mayStay) = DaemonPods.Fits(set, node);
+            var isAffected = owners.Contains(set.Uid) ? !mayStay || set.Status?.NumberMisscheduled > 0 : shouldRun;
+            if (isAffected) Queue.Add(set.Key);
+        }
     }
 }

@@ -7,113 +7,124 @@ using MiniKube.Machinery.Controllers.Pods;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.DaemonSets;
 
 /// <summary>The next step of a DaemonSet: the pods to create and to delete.</summary>
-public sealed record DaemonSetPlan(IReadOnlyList<Pod> Create, IReadOnlyList<Pod> Delete,
-    IReadOnlyList<(string Reason, string Message)> Events)
+public sealed class DaemonSetPlan
 {
-    /// <param name="hash">The revision of the current template.</param>
-    /// <param name="isBackingOff">Whether the deletion of terminated pods has to wait. An update still deletes them.</param>
-    public static DaemonSetPlan For(DaemonSet set, IReadOnlyCollection<Node> nodes, IReadOnlyCollection<Pod> pods, string hash,
-        DateTimeOffset now, bool isBackingOff = false)
-    {
-        var (create, delete, events) = (new List<Node>(), new List<Pod>(), new List<(string, string)>());
-        var plan = new DaemonSetPlan(new LazyPods<Node>(create, node => DaemonPods.Create(set, node, hash)), delete, events);
-        var byNode = pods.ToLookup(p => DaemonPods.NodeOf(p) ?? "", StringComparer.Ordinal);
-        var surge = DaemonSurge.Of(set, nodes.Count(n => DaemonPods.Fits(set, n).ShouldRun), hash, now);
-        foreach (var node in nodes)
-        {
-            var (shouldRun, mayStay) = DaemonPods.Fits(set, node);
-            var here = byNode[node.Name].Where(p => !p.IsBeingDeleted).ToList();
-            foreach (var ended in here.Where(p => p.IsTerminal && mayStay && !isBackingOff))
-            {
-                events.Add(ended.Phase == "Failed"
-                    ? ("FailedDaemonPod", $"Found failed daemon pod {ended.Key} on node {node.Name}, will try to kill it")
-                    : ("SucceededDaemonPod", $"Found succeeded daemon pod {ended.Key} on node {node.Name}, will try to delete it"));
-                delete.Add(ended);
-            }
-            var running = here.Where(p => !p.IsTerminal)
-                .OrderByDescending(p => p.Spec?.NodeName is { Length: > 0 })
-                .ThenBy(p => p.Metadata?.CreationTimestamp?.Value)
-                .ToList();
-            if (!mayStay) delete.AddRange(here);
-            else if (running.Count > 1) delete.AddRange(surge?.Surplus(running) ?? running.Skip(1));
-            // A new pod is not created before the old one has ended, because both may need the same host ports.
-            else if (running.Count == 0 && shouldRun && byNode[node.Name].All(p => p.IsTerminal && p.IsBeingDeleted)) create.Add(node);
-        }
-        var names = nodes.Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
-        delete.AddRange(
-            pods.Where(p => !p.IsBeingDeleted && p.Spec?.NodeName is null or "" && DaemonPods.NodeOf(p) is { } node
-                && !names.Contains(node)));
-        if (create.Count > 0 || delete.Count > 0) return plan;
-        delete.AddRange(Misplaced(set, nodes, byNode, hash, now));
-        if (surge is null) delete.AddRange(Outdated(set, nodes, byNode, hash, now));
-        else create.AddRange(surge.Next([.. nodes.Where(n => DaemonPods.Fits(set, n).ShouldRun).Select(n => (n, Running(n)))]));
-        return plan;
+    /// <summary>The most pods that are created, and the most that are deleted, at once.</summary>
+    private const int MaxPerReconcile = 250;
 
-        IReadOnlyList<Pod> Running(Node node) => [.. byNode[node.Name].Where(p => !p.IsBeingDeleted)];
+    private readonly List<string> _create = [];
+    private readonly List<Pod> _delete = [];
+    private readonly List<string> _failedOn = [];
+    private readonly List<(string, string, string)> _events = [];
+
+    public IReadOnlyList<Pod> Create { get; private set; } = [];
+
+    public IReadOnlyList<Pod> Delete { get; private set; } = [];
+
+    /// <summary>The nodes on which a failed pod is deleted. That extends their back-off.</summary>
+    public IReadOnlyList<string> FailedOn => _failedOn;
+
+    public IReadOnlyList<(string Type, string Reason, string Message)> Events => _events;
+
+    /// <summary>When to try again, if a failed pod waits for the back-off of its node.</summary>
+    public TimeSpan? RetryAfter { get; private set; }
+
+    /// <param name="hash">The revision of the current template.</param>
+    /// <param name="delays">The nodes that are in a back-off. An update still deletes their failed pods.</param>
+    public static DaemonSetPlan For(DaemonSet set, IReadOnlyCollection<Node> nodes, IReadOnlyCollection<Pod> pods, string hash,
+        DateTimeOffset now, IReadOnlyDictionary<string, TimeSpan>? delays = null)
+    {
+        var plan = new DaemonSetPlan();
+        var byNode = ByNode(pods);
+        var rollout = new DaemonRollout(set, hash, now);
+
+        // 1. Give each node the pods that it should have.
+        foreach (var node in nodes) plan.Manage(set, node, [.. byNode[node.Name]], rollout, delays?.GetValueOrDefault(node.Name));
+
+        // 2. Delete the pods that wait for a node that is gone. The pod garbage collector deletes only scheduled ones.
+        var names = nodes.Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
+        var withoutNode = byNode.Where(node => !names.Contains(node.Key)).SelectMany(node => node);
+        plan._delete.AddRange(withoutNode.Where(p => !IsScheduled(p) && !p.IsBeingDeleted));
+
+        // 3. If nothing else is to be done, continue the update.
+        if (plan._create.Count == 0 && plan._delete.Count == 0)
+        {
+            var (create, delete) = rollout.Next(nodes, byNode);
+            plan._create.AddRange(create);
+            plan._delete.AddRange(delete);
+        }
+
+        plan.Create = new LazyPods<string>([.. plan._create.Take(MaxPerReconcile)], node => DaemonPods.Create(set, node, hash));
+        plan.Delete = [.. plan._delete.Take(MaxPerReconcile)];
+        return plan;
     }
 
     public static DaemonSetStatus Status(DaemonSet set, IReadOnlyCollection<Node> nodes, IReadOnlyCollection<Pod> pods, string hash,
         DateTimeOffset now)
     {
-        var (desired, current, misplaced, ready, available, updated) = (0, 0, 0, 0, 0, 0);
-        var byNode = pods.Where(p => !p.IsBeingDeleted).ToLookup(p => DaemonPods.NodeOf(p) ?? "", StringComparer.Ordinal);
-        foreach (var node in nodes)
-        {
-            var pod = byNode[node.Name].OrderBy(p => p.Metadata?.CreationTimestamp?.Value).FirstOrDefault();
-            if (!DaemonPods.Fits(set, node).ShouldRun)
-            {
-                if (pod is not null) misplaced++;
-                continue;
-            }
-            desired++;
-            if (pod is null) continue;
-            current++;
-            if (pod.IsReady) ready++;
-            if (pod.IsAvailable(set.Spec?.MinReadySeconds ?? 0, now)) available++;
-            if (pod.Labels.GetValueOrDefault(DaemonPods.HashLabel) == hash) updated++;
-        }
+        var byNode = ByNode(pods);
+        var byShouldRun = nodes.ToLookup(n => DaemonPods.Fits(set, n).ShouldRun, n => byNode[n.Name].FirstOrDefault());
+        var desired = byShouldRun[true].Count();
+        var scheduled = byShouldRun[true].OfType<Pod>().ToList();
+        var available = scheduled.Count(p => p.IsAvailable(set.Spec?.MinReadySeconds ?? 0, now));
         return (set.Status ?? new DaemonSetStatus()) with
         {
             DesiredNumberScheduled = desired,
-            CurrentNumberScheduled = current,
-            NumberMisscheduled = misplaced,
-            NumberReady = ready,
+            CurrentNumberScheduled = scheduled.Count,
+            NumberMisscheduled = byShouldRun[false].Count(p => p is not null),
+            NumberReady = scheduled.Count(p => p.IsReady),
             NumberAvailable = available,
             NumberUnavailable = desired - available,
-            UpdatedNumberScheduled = updated,
-            ObservedGeneration = set.Metadata?.Generation,
+            UpdatedNumberScheduled = scheduled.Count(p => DaemonPods.IsUpdated(set, p, hash)),
         };
     }
 
-    /// <summary>The pods of older templates on nodes that get no new one. Available pods are deleted only while more are
-    /// available than desired.</summary>
-    private static IEnumerable<Pod> Misplaced(DaemonSet set, IReadOnlyCollection<Node> nodes, ILookup<string, Pod> byNode, string hash,
-        DateTimeOffset now)
-    {
-        if (set.Spec?.UpdateStrategy?.Type == "OnDelete") return [];
-        var others = nodes.Where(n => !DaemonPods.Fits(set, n).ShouldRun).ToList();
-        var old = others.SelectMany(n => byNode[n.Name])
-            .Where(p => !p.IsBeingDeleted && p.Labels.GetValueOrDefault(DaemonPods.HashLabel) != hash).ToLookup(IsAvailable);
-        var spare = nodes.Count(n => byNode[n.Name].Any(IsAvailable)) - (nodes.Count - others.Count);
-        return old[false].Concat(old[true].Take(spare));
+    /// <summary>The pods of each node, scheduled and older ones first. Pods that have ended and are being deleted are left out.</summary>
+    private static ILookup<string, Pod> ByNode(IEnumerable<Pod> pods) => pods
+        .Where(p => !(p.IsTerminal && p.IsBeingDeleted) && DaemonPods.NodeOf(p) is not null)
+        .OrderByDescending(IsScheduled)
+        .ThenBy(p => p.Metadata?.CreationTimestamp?.Value)
+        .ThenBy(p => p.Name, StringComparer.Ordinal)
+        .ToLookup(p => DaemonPods.NodeOf(p)!, StringComparer.Ordinal);
 
-        bool IsAvailable(Pod pod) => !pod.IsBeingDeleted && pod.IsAvailable(set.Spec?.MinReadySeconds ?? 0, now);
+    private static bool IsScheduled(Pod pod) => pod.Spec?.NodeName is { Length: > 0 };
+
+    private void Manage(DaemonSet set, Node node, List<Pod> pods, DaemonRollout rollout, TimeSpan? delay)
+    {
+        var (shouldRun, mayStay) = DaemonPods.Fits(set, node);
+        var remaining = pods.FindAll(p => !p.IsBeingDeleted);
+        if (!mayStay)
+        {
+            _delete.AddRange(remaining);
+            return;
+        }
+
+        foreach (var pod in remaining.Where(p => p.Phase == PodPhase.Succeeded))
+        {
+            _events.Add(("Normal", "SucceededDaemonPod",
+                $"Found succeeded daemon pod {pod.Key} on node {node.Name}, will try to delete it"));
+            _delete.Add(pod);
+        }
+
+        if (remaining.Find(p => p.Phase == PodPhase.Failed) is { } failed) DeleteFailed(failed, node.Name, delay);
+        var running = remaining.FindAll(p => !p.IsTerminal);
+        _delete.AddRange(rollout.Surplus(running));
+
+        // Without a surge, a new pod is not created before the old one has ended, because both may need the same host ports.
+        var isVacant = rollout.AllowsSurge ? running.Count == 0 : pods.Count == 0;
+        if (shouldRun && isVacant) _create.Add(node.Name);
     }
 
-    /// <summary>
-    /// The pods of older templates that can be deleted now: all unavailable ones, and as many others as maxUnavailable allows.
-    /// </summary>
-    private static IEnumerable<Pod> Outdated(DaemonSet set, IReadOnlyCollection<Node> nodes, ILookup<string, Pod> byNode, string hash,
-        DateTimeOffset now)
+    private void DeleteFailed(Pod pod, string node, TimeSpan? delay)
     {
-        if (set.Spec?.UpdateStrategy?.Type == "OnDelete") return [];
-        var wanted = nodes.Where(n => DaemonPods.Fits(set, n).ShouldRun).ToList();
-        var pods = wanted.Select(n => byNode[n.Name].FirstOrDefault(p => !p.IsBeingDeleted)).ToList();
-        var minReady = set.Spec?.MinReadySeconds ?? 0;
-        var old = pods.OfType<Pod>().Where(p => p.Labels.GetValueOrDefault(DaemonPods.HashLabel) != hash).ToList();
-        var unavailable = pods.Count(p => p is null || !p.IsAvailable(minReady, now));
-        var allowed = Math.Max(1, (set.Spec?.UpdateStrategy?.RollingUpdate?.MaxUnavailable ?? 1).Resolve(wanted.Count, roundUp: true) ?? 1);
-        var idle = old.Where(p => !p.IsAvailable(minReady, now)).ToList();
-        return [.. idle, .. old.Except(idle).Take(Math.Max(0, allowed - unavailable))];
+        if (delay > TimeSpan.Zero)
+        {
+            RetryAfter = RetryAfter < delay ? RetryAfter : delay;
+            return;
+        }
+
+        _events.Add(("Warning", "FailedDaemonPod", $"Found failed daemon pod {pod.Key} on node {node}, will try to kill it"));
+        _delete.Add(pod);
+        _failedOn.Add(node);
     }
 }

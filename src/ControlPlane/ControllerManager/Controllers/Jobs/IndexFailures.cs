@@ -12,65 +12,73 @@ public sealed class IndexFailures
 {
     private const string FailuresKey = "batch.kubernetes.io/job-index-failure-count";
     private const string IgnoredKey = "batch.kubernetes.io/job-index-ignored-failure-count";
-    private readonly Dictionary<int, LastPod> _last = [];
+    private readonly Job _job;
+    private readonly Dictionary<int, Pod> _awaitingReplacement;
 
-    private IndexFailures(IndexSet failed) => Failed = failed;
-
-    /// <summary>The indexes that have failed too often and are not retried.</summary>
-    public IndexSet Failed { get; private set; }
-
-    /// <param name="pods">Those that have the finalizer.</param>
-    /// <param name="hasFailed">Whether a pod counts as failed.</param>
-    /// <returns>Null if the Job has no such limit.</returns>
-    public static IndexFailures? Of(Job job, IEnumerable<Pod> pods, Func<Pod, bool> hasFailed)
+    private IndexFailures(Job job, IndexSet failed, Dictionary<int, Pod> awaitingReplacement)
     {
-        if (job.Spec?.BackoffLimitPerIndex is not { } limit || !JobPods.IsIndexed(job)) return null;
-        var failures = new IndexFailures(IndexSet.Parse(job.Status?.FailedIndexes, job.Spec.Completions ?? 0));
-        if (JobVerdict.IsDecided(job.Status)) return failures; // the pods that are stopped now do not fail their indexes
-        var given = new List<int>();
-        foreach (var index in pods.Where(p => JobPods.IsInRange(job, JobPods.IndexOf(p)))
-            .GroupBy(p => JobPods.IndexOf(p)!.Value)
-            .Where(g => !failures.Failed.Contains(g.Key)))
-        {
-            var last = index.OrderBy(p => Number(p, FailuresKey) + Number(p, IgnoredKey))
-                .ThenBy(p => p.Metadata?.CreationTimestamp?.Value)
-                .ThenBy(p => !hasFailed(p))
-                .Last();
-            var known = new LastPod(last, hasFailed(last), Number(last, FailuresKey), Number(last, IgnoredKey));
-            var action = known.Failed ? PodFailure.Of(job, last).Action : "";
-            if (action == PodFailure.Ignore) known = known with { Ignored = known.Ignored + 1 };
-            else if (known.Failed) known = known with { Failures = known.Failures + 1 };
-            if (action == PodFailure.FailIndex || known.Failures > limit) given.Add(index.Key);
-            else failures._last[index.Key] = known;
-        }
-        failures.Failed = failures.Failed.With(given);
-        return failures;
+        _job = job;
+        _awaitingReplacement = awaitingReplacement;
+        Failed = failed;
     }
 
-    /// <summary>A completed index does not count as failed, even if some of its pods failed.</summary>
-    public void Exclude(IndexSet completed) => Failed = Failed.Without(completed);
+    /// <summary>The indexes that have failed too often and are not retried.</summary>
+    public IndexSet Failed { get; }
+
+    /// <returns>Null if the Job has no such limit.</returns>
+    public static IndexFailures? Of(Job job, IReadOnlyCollection<Pod> pods, IndexSet completed)
+    {
+        if (job.Spec?.BackoffLimitPerIndex is not { } limit) return null;
+        var failedPods = pods
+            .Where(p => p.HasFinalizer(JobPods.TrackingFinalizer) && JobPods.IsValid(job, p) && PodFailure.HasFailed(job, p))
+            .ToLookup(p => JobPods.IndexOf(p)!.Value);
+
+        // Unlike Kubernetes, a completed index is never listed as failed too. The API server would refuse such a status.
+        var failed = IndexSet.Parse(job.Status?.FailedIndexes, job.Spec.Completions ?? 0)
+            .With(failedPods.Where(index => index.Any(FailsIndex)).Select(index => index.Key))
+            .Without(completed);
+
+        var active = pods.Where(p => p.IsActive).Select(JobPods.IndexOf).ToHashSet();
+        var awaitingReplacement = failedPods
+            .Where(index => !completed.Contains(index.Key) && !failed.Contains(index.Key) && !active.Contains(index.Key))
+            .ToDictionary(index => index.Key, index => index.MaxBy(p => (EarlierFailures(p), PodEndTimes.Reported(p)))!);
+        return new IndexFailures(job, failed, awaitingReplacement);
+
+        bool FailsIndex(Pod pod)
+        {
+            var failure = PodFailure.Of(job, pod);
+            return failure.Action == PodFailure.FailIndex || (failure.Counts && Number(pod, FailuresKey) >= limit);
+        }
+    }
 
     /// <summary>Whether this pod is the only one with the number of failures of its index.</summary>
-    public bool Holds(Pod pod) =>
-        JobPods.IndexOf(pod) is { } index && _last.TryGetValue(index, out var last) && last.Failed && last.Pod.Uid == pod.Uid;
+    public bool AwaitsReplacement(Pod pod) =>
+        JobPods.IndexOf(pod) is { } index && _awaitingReplacement.GetValueOrDefault(index)?.Uid == pod.Uid;
 
-    /// <summary>When the back-off of the index ends. Null if there is none.</summary>
-    public DateTimeOffset? RetryAt(int index, Func<Pod, int, DateTimeOffset> backoff) =>
-        _last.TryGetValue(index, out var last) && last.Failed ? backoff(last.Pod, last.Failures + last.Ignored) : null;
+    /// <summary>Each index has its own back-off.</summary>
+    public JobBackoff BackoffOf(int index, PodEndTimes ends, DateTimeOffset now) => _awaitingReplacement.TryGetValue(index, out var pod)
+        ? new JobBackoff(int.CreateSaturating(EarlierFailures(pod) + 1), ends.Of(pod, now))
+        : default;
 
     /// <summary>Adds the number of failures of the index to a new pod.</summary>
-    public Pod Remember(Pod pod, int index)
+    public Pod Annotate(Pod pod, int index)
     {
-        var (failures, ignored) = _last.TryGetValue(index, out var last) ? (last.Failures, last.Ignored) : (0, 0);
-        var annotations = new Dictionary<string, string>(pod.Annotations,
-            StringComparer.Ordinal)
-        { [FailuresKey] = failures.ToString(CultureInfo.InvariantCulture) };
+        var failures = 0L;
+        var ignored = 0L;
+        if (_awaitingReplacement.TryGetValue(index, out var replaced))
+        {
+            var counts = PodFailure.Of(_job, replaced).Counts;
+            failures = Number(replaced, FailuresKey) + (counts ? 1 : 0);
+            ignored = Number(replaced, IgnoredKey) + (counts ? 0 : 1);
+        }
+
+        var annotations = pod.Annotations.ToDictionary(StringComparer.Ordinal);
+        annotations[FailuresKey] = failures.ToString(CultureInfo.InvariantCulture);
         if (ignored > 0) annotations[IgnoredKey] = ignored.ToString(CultureInfo.InvariantCulture);
         return pod with { Metadata = pod.Metadata! with { Annotations = annotations } };
     }
 
-    private static int Number(Pod pod, string key) =>
-        int.TryParse(pod.Annotations.GetValueOrDefault(key), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
+    private static long EarlierFailures(Pod pod) => Number(pod, FailuresKey) + Number(pod, IgnoredKey);
 
-    private sealed record LastPod(Pod Pod, bool Failed, int Failures, int Ignored);
+    private static long Number(Pod pod, string key) => JobPods.NumberIn(pod.Annotations, key) ?? 0;
 }

@@ -18,6 +18,8 @@ public sealed class IndexSet
         }
     }
 
+    public static IndexSet Empty { get; } = new([]);
+
     public int Count => _ranges.Sum(r => r.Last - r.First + 1);
 
     /// <summary>Parses the text form. Invalid parts, and indexes of <paramref name="limit"/> and above, are ignored.</summary>

@@ -15,32 +15,41 @@ public static class JobPods
     public const string TrackingFinalizer = "batch.kubernetes.io/job-tracking";
     public const string IndexKey = "batch.kubernetes.io/job-completion-index";
 
+    /// <summary>The API server would cut a longer prefix, and with it the index.</summary>
+    private const int MaxGenerateName = 58;
+
     public static bool IsIndexed(Job job) => job.Spec?.CompletionMode == "Indexed";
 
-    /// <summary>The completion index of a pod, or null if it has none. A node can change the annotation, but not the label.</summary>
-    public static int? IndexOf(Pod pod) =>
-        (pod.Labels.TryGetValue(IndexKey, out var text) || pod.Annotations.TryGetValue(IndexKey, out text))
-            && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var index) ? index : null;
+    /// <summary>The completion index of a pod, or null if it has none.</summary>
+    public static int? IndexOf(Pod pod) => NumberIn(pod.Annotations, IndexKey);
 
-    public static bool IsInRange(Job job, int? index) => index < job.Spec?.Completions;
+    /// <summary>An indexed Job ignores the pods whose index is missing or out of range.</summary>
+    public static bool IsValid(Job job, Pod pod) => !IsIndexed(job) || IndexOf(pod) < job.Spec?.Completions;
 
+    /// <summary>The value of an annotation, or null if it is missing, negative or not a number.</summary>
+    public static int? NumberIn(IReadOnlyDictionary<string, string> annotations, string key) =>
+        int.TryParse(annotations.GetValueOrDefault(key), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+        && number >= 0 ? number : null;
+
+    public static IEnumerable<ContainerStatus> SidecarStatuses(Pod pod) => (pod.Status?.InitContainerStatuses ?? [])
+        .Where(status => pod.Spec?.InitContainers?.Any(c => c.Name == status.Name && c.IsSidecar()) == true);
+
+    /// <summary>The labels with the Job's name and uid come from its template, where the API server adds them.</summary>
     public static Pod Create(Job job, int? index)
     {
         var pod = PodFromTemplate.Create(job.Spec?.Template, job);
-        var labels = new Dictionary<string, string>(pod.Labels, StringComparer.Ordinal);
-        foreach (var (key, value) in (ReadOnlySpan<(string, string)>)
-            [("batch.kubernetes.io/controller-uid", job.Uid), ("batch.kubernetes.io/job-name", job.Name), ("controller-uid", job.Uid),
-                ("job-name", job.Name)])
-            labels.TryAdd(key, value);
-        var annotations = new Dictionary<string, string>(pod.Annotations, StringComparer.Ordinal);
-        var metadata = pod.Metadata! with { Finalizers = [.. pod.Metadata.Finalizers ?? [], TrackingFinalizer] };
-        if (index is { } number)
+        var metadata = pod.Metadata! with { Finalizers = [.. (pod.Metadata.Finalizers ?? []).Union([TrackingFinalizer])] };
+        if (index is not { } number) return pod with { Metadata = metadata };
+
+        var text = number.ToString(CultureInfo.InvariantCulture);
+        var suffix = $"-{text}-";
+        metadata = metadata with
         {
-            labels[IndexKey] = annotations[IndexKey] = number.ToString(CultureInfo.InvariantCulture);
-            metadata = metadata with { GenerateName = $"{(job.Name.Length > 50 ? job.Name[..50] : job.Name)}-{number}-" };
-            pod = pod with { Spec = WithIndex(pod.Spec!, job, number) };
-        }
-        return pod with { Metadata = metadata with { Labels = labels, Annotations = annotations.Count == 0 ? null : annotations } };
+            GenerateName = job.Name[..Math.Min(job.Name.Length, MaxGenerateName - suffix.Length)] + suffix,
+            Labels = new Dictionary<string, string>(pod.Labels, StringComparer.Ordinal) { [IndexKey] = text },
+            Annotations = new Dictionary<string, string>(pod.Annotations, StringComparer.Ordinal) { [IndexKey] = text },
+        };
+        return pod with { Metadata = metadata, Spec = WithIndex(pod.Spec!, job, number) };
     }
 
     /// <summary>

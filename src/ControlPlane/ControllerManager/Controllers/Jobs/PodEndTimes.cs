@@ -21,9 +21,28 @@ public sealed class PodEndTimes
     /// <param name="pod">A pod that is terminal or being deleted.</param>
     public DateTimeOffset Of(Pod pod, DateTimeOffset now)
     {
-        var reported = (pod.Status?.ContainerStatuses ?? []).Max(c => c.State?.Terminated?.FinishedAt?.Value)
-            ?? pod.Condition("Ready")?.LastTransitionTime?.Value ?? pod.Metadata?.CreationTimestamp?.Value ?? DateTimeOffset.MinValue;
-        var latest = _firstSeen.TryGetValue(pod.Uid, out var seen) ? seen : pod.Metadata?.DeletionTimestamp?.Value ?? now;
+        var reported = Reported(pod);
+        var latest = pod.IsTerminal ? now : pod.Metadata?.DeletionTimestamp?.Value ?? now;
+        if (_firstSeen.TryGetValue(pod.Uid, out var seen)) latest = seen;
         return reported < latest ? reported : latest;
+    }
+
+    /// <summary>The first of these that the pod has: the end of its last container, the time since which it is not ready, the start of
+    /// its deletion, and its creation.</summary>
+    public static DateTimeOffset Reported(Pod pod)
+    {
+        if (EndOfContainers(pod) is { } end) return end;
+        if (pod.Condition("Ready") is { Status: "False", LastTransitionTime: { } since }) return since.Value;
+        if (pod.Metadata?.DeletionTimestamp is { } deadline)
+            return deadline.Value.PlusSeconds(-(pod.Metadata.DeletionGracePeriodSeconds ?? 0));
+        return pod.Metadata?.CreationTimestamp?.Value ?? DateTimeOffset.MinValue;
+    }
+
+    /// <summary>Null while a container or a sidecar has not ended.</summary>
+    private static DateTimeOffset? EndOfContainers(Pod pod)
+    {
+        var containers = (pod.Status?.ContainerStatuses ?? []).Concat(JobPods.SidecarStatuses(pod));
+        var ends = containers.Select(c => c.State?.Terminated?.FinishedAt?.Value).ToList();
+        return ends.Contains(null) ? null : ends.Max();
     }
 }

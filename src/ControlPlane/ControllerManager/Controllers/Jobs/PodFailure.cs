@@ -14,10 +14,13 @@ public sealed record PodFailure(string Action, string Message)
     public const string FailIndex = "FailIndex";
     public const string FailJob = "FailJob";
 
+    /// <summary>Whether the failure counts towards the back-off limits.</summary>
+    public bool Counts => Action != Ignore;
+
     public static PodFailure Of(Job job, Pod pod)
     {
         var rules = job.Spec?.PodFailurePolicy?.Rules ?? [];
-        for (var i = 0; i < rules.Count && HasFailed(pod); i++)
+        for (var i = 0; i < rules.Count; i++)
         {
             if (Match(rules[i], pod) is { } matched)
                 return new PodFailure(rules[i].Action, $"{matched} matching {rules[i].Action} rule at index {i}");
@@ -25,9 +28,12 @@ public sealed record PodFailure(string Action, string Message)
         return new PodFailure(Count, "");
     }
 
-    /// <summary>A deleted pod with a grace period of zero counts as failed, because its status may never be updated.</summary>
-    public static bool HasFailed(Pod pod) =>
-        pod.Phase == "Failed" || (pod.IsBeingDeleted && pod.Phase != "Succeeded" && pod.Metadata!.DeletionGracePeriodSeconds == 0);
+    /// <summary>Whether a pod is replaced only after it has ended, not when it is being deleted.</summary>
+    public static bool WaitsForEnd(Job job) => job.Spec is { PodReplacementPolicy: "Failed" } or { PodFailurePolicy: not null };
+
+    /// <summary>A pod that is being deleted has failed at once, unless the Job waits for its end.</summary>
+    public static bool HasFailed(Job job, Pod pod) =>
+        pod.IsTerminal ? pod.Phase == PodPhase.Failed : pod.IsBeingDeleted && !WaitsForEnd(job);
 
     private static string? Match(PodFailurePolicyRule rule, Pod pod)
     {

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Rest;
@@ -13,10 +14,12 @@ public sealed class RevisionWriter(KubeClient client, IEventRecorder events)
     private readonly ResourceClient<ControllerRevision> _revisions = client.Resource<ControllerRevision>();
 
     /// <param name="selector">The owner's selector, which must match a new revision.</param>
-    public async Task ApplyAsync(IKubeObject owner, LabelSelector? selector, RevisionPlan plan, CancellationToken cancellationToken)
+    /// <returns>False if another template has the name of the new revision. The owner must then raise its collision count.</returns>
+    public async Task<bool> TryApplyAsync(IKubeObject owner, LabelSelector? selector, RevisionPlan plan,
+        CancellationToken cancellationToken)
     {
-        if (plan.Create is { } created) await CreateAsync(owner, selector, created, cancellationToken);
-        if (plan.Update is { } updated) await _revisions.UpdateAsync(updated, cancellationToken);
+        if (plan.Create is { } created && !await TryCreateAsync(owner, selector, created, cancellationToken)) return false;
+        foreach (var updated in plan.Update) await _revisions.UpdateAsync(updated, cancellationToken);
         foreach (var old in plan.Delete)
         {
             try
@@ -29,19 +32,24 @@ public sealed class RevisionWriter(KubeClient client, IEventRecorder events)
                 // It is gone, or may be in use again. Its event enqueues the owner.
             }
         }
+
+        return true;
     }
 
-    private async Task CreateAsync(
+    private async Task<bool> TryCreateAsync(
         IKubeObject owner, LabelSelector? selector, ControllerRevision revision, CancellationToken cancellationToken)
     {
         try
         {
             OwnerSelector.RequireMatch(selector, revision);
             await _revisions.CreateAsync(revision, cancellationToken);
+            return true;
         }
         catch (StatusException e) when (e.IsAlreadyExists)
         {
-            // It is only missing from the cache.
+            // It may only be missing from the cache.
+            var existing = await _revisions.GetAsync(revision.Namespace, revision.Name, cancellationToken);
+            return RevisionPlan.Holding(revision.Template()!)(existing);
         }
         catch (StatusException e) when (!e.IsNamespaceTerminating)
         {

@@ -11,36 +11,45 @@ public static class ClaimRetention
 {
     private const string Delete = "Delete";
 
-    /// <summary>The owners that a claim should have.</summary>
-    /// <param name="pod">The pod that uses the claim, or null if it does not exist yet.</param>
-    /// <param name="current">The owners that the claim has. Those of other kinds are kept.</param>
-    public static IReadOnlyList<OwnerReference> OwnersOf(StatefulSet set, int ordinal, Pod? pod, IReadOnlyList<OwnerReference>? current)
+    /// <summary>The claim with the right owners, or null if it has them. A claim of an earlier set or pod of the same name is left to the
+    /// garbage collector.</summary>
+    /// <param name="pod">The pod that uses the claim. It has no uid if it does not exist yet.</param>
+    public static PersistentVolumeClaim? Correct(StatefulSet set, Pod pod, PersistentVolumeClaim claim)
     {
+        if (HasStaleOwner(claim, set) || HasStaleOwner(claim, pod)) return null;
         var policy = set.Spec?.PersistentVolumeClaimRetentionPolicy;
-        var others = (current ?? []).Where(r => r.Uid != set.Uid && r.Uid != pod?.Uid).ToList();
-        IKubeObject? owner = policy?.WhenScaled == Delete && pod is not null && !StatefulPods.IsWanted(set, ordinal) ? pod
-            : policy?.WhenDeleted == Delete ? set : null;
+        var current = claim.Metadata?.OwnerReferences ?? [];
+        var owners = current.Where(r => r.Uid != set.Uid && r.Uid != pod.Uid).ToList();
 
         // An object can have only one controller. A claim that belongs to another one is not deleted with this set.
-        return owner is null || others.Any(r => r.Controller == true) ? others : [.. others, ControllerReference.To(owner)];
-    }
+        if (!owners.Exists(r => r.Controller == true))
+        {
+            var isScaledAway = !StatefulPods.IsWanted(set, StatefulPods.OrdinalOf(set, pod)!.Value);
+            if (policy?.WhenScaled == Delete && isScaledAway) owners.Add(ControllerReference.To(pod));
+            else if (policy?.WhenDeleted == Delete) owners.Add(ControllerReference.To(set));
+        }
 
-    /// <summary>Whether the policy may ask for a deletion that cannot happen, because the claim has another controller.</summary>
-    public static bool HasOtherController(StatefulSet set, Pod pod, PersistentVolumeClaim claim) =>
-        set.Spec?.PersistentVolumeClaimRetentionPolicy is { WhenDeleted: Delete } or { WhenScaled: Delete }
-        && claim.ControllerRef is { } owner && owner.Uid != set.Uid && owner.Uid != pod.Uid;
-
-    /// <summary>The claim with the right owners, or null if it has them.</summary>
-    public static PersistentVolumeClaim? Correct(StatefulSet set, int ordinal, Pod pod, PersistentVolumeClaim claim)
-    {
-        var current = claim.Metadata?.OwnerReferences ?? [];
-        var owners = OwnersOf(set, ordinal, pod, current);
         return owners.Select(r => (r.Uid, r.Controller)).ToHashSet().SetEquals(current.Select(r => (r.Uid, r.Controller)))
             ? null
             : claim with { Metadata = (claim.Metadata ?? new ObjectMeta()) with { OwnerReferences = owners } };
     }
 
-    /// <summary>Whether the claim is being deleted, or will be because its pod was scaled away. A new pod must not get it.</summary>
-    public static bool IsGoing(PersistentVolumeClaim claim, string pod) => claim.IsBeingDeleted
-        || claim.Metadata?.OwnerReferences?.Any(r => r.Kind == "Pod" && r.Name == pod) == true;
+    /// <summary>Whether the policy may ask for a deletion that cannot happen, because the claim belongs to something else.</summary>
+    public static bool HasUnexpectedController(StatefulSet set, Pod pod, PersistentVolumeClaim claim)
+    {
+        if (set.Spec?.PersistentVolumeClaimRetentionPolicy is not ({ WhenDeleted: Delete } or { WhenScaled: Delete })) return false;
+        if (HasStaleOwner(claim, set) || HasStaleOwner(claim, pod)) return true;
+        return claim.ControllerRef is { } owner && owner.Uid != set.Uid && owner.Uid != pod.Uid;
+    }
+
+    /// <summary>Whether the claim is about to be deleted, because an earlier pod was scaled away. The new pod must not get it.</summary>
+    public static bool IsStale(StatefulSet set, Pod pod, PersistentVolumeClaim claim) =>
+        set.Spec?.PersistentVolumeClaimRetentionPolicy?.WhenScaled == Delete && HasStaleOwner(claim, pod);
+
+    private static bool HasStaleOwner(PersistentVolumeClaim claim, IKubeObject owner)
+    {
+        if (claim.Metadata?.OwnerReferences is not { Count: > 0 } references) return false;
+        var own = ControllerReference.To(owner);
+        return references.Any(r => (r.ApiVersion, r.Kind, r.Name) == (own.ApiVersion, own.Kind, own.Name) && r.Uid != own.Uid);
+    }
 }

@@ -1,6 +1,6 @@
 using System.Globalization;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Controllers.Pods;
@@ -10,7 +10,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.StatefulSets;
 /// <summary>Creates the pods and volume claims of StatefulSets, with their stable names.</summary>
 public static class StatefulPods
 {
-    public const string RevisionLabel = "controller-revision-hash";
+    public const string RevisionLabel = RevisionPlan.PodLabel;
     public const string NameLabel = "statefulset.kubernetes.io/pod-name";
 
     /// <summary>The ordinal in the name of a pod, or null if the name does not belong to the set. No two names have the same ordinal:
@@ -29,61 +29,69 @@ public static class StatefulPods
         return ordinal >= first && ordinal < (long)first + (set.Spec?.Replicas ?? 1);
     }
 
+    public static string RevisionOf(Pod pod) => pod.Labels.GetValueOrDefault(RevisionLabel) ?? "";
+
     /// <param name="template">The template of the pod's revision.</param>
     public static Pod Create(StatefulSet set, PodTemplateSpec template, string revision, int ordinal)
     {
         var name = $"{set.Name}-{ordinal}";
         var pod = PodFromTemplate.Create(template, set);
-        var labels = new Dictionary<string, string>(pod.Labels, StringComparer.Ordinal)
+        var labels = new Dictionary<string, string>(pod.Labels, StringComparer.Ordinal) { [RevisionLabel] = revision };
+        pod = pod with
         {
-            [NameLabel] = name,
-            ["apps.kubernetes.io/pod-index"] = ordinal.ToString(CultureInfo.InvariantCulture),
-            [RevisionLabel] = revision,
+            Metadata = pod.Metadata! with { Name = name, Labels = labels },
+            Spec = pod.Spec! with { Hostname = name, Subdomain = set.Spec?.ServiceName },
         };
-        var claims =
-            (set.Spec?.VolumeClaimTemplates ?? [])
-                .Select(t => new Volume
-                {
-                    Name = t.Name,
-                    PersistentVolumeClaim = new PersistentVolumeClaimVolumeSource { ClaimName = ClaimName(t, name) },
-                })
-                .ToList();
-        return pod with
-        {
-            Metadata = pod.Metadata! with { GenerateName = null, Name = name, Labels = labels },
-            Spec = pod.Spec! with
-            {
-                Hostname = name,
-                Subdomain = set.Spec?.ServiceName,
-                Volumes = [.. (pod.Spec.Volumes ?? []).Where(v => claims.All(c => c.Name != v.Name)), .. claims],
-            },
-        };
+        return WithIdentity(set, WithStorage(set, pod));
     }
 
-    /// <summary>The volume claims of a pod.</summary>
-    public static IEnumerable<PersistentVolumeClaim> ClaimsFor(StatefulSet set, int ordinal)
+    /// <summary>Adds the labels by which a Service can select a single pod.</summary>
+    public static Pod WithIdentity(StatefulSet set, Pod pod)
     {
-        foreach (var template in set.Spec?.VolumeClaimTemplates ?? [])
+        var labels = new Dictionary<string, string>(pod.Labels, StringComparer.Ordinal)
         {
-            yield return template with
-            {
-                ApiVersion = "v1",
-                Kind = "PersistentVolumeClaim",
-                Metadata = (template.Metadata ?? new ObjectMeta()) with
-                {
-                    Name = ClaimName(template, $"{set.Name}-{ordinal}"),
-                    Namespace = set.Namespace,
-                    Labels = (set.Spec?.Selector?.MatchLabels ?? template.Labels).UnionBy(template.Labels, l => l.Key).ToDictionary(),
-                    OwnerReferences = ClaimRetention.OwnersOf(set, ordinal, null, template.Metadata?.OwnerReferences),
-                },
-                Status = null,
-            };
-        }
+            [NameLabel] = pod.Name,
+            ["apps.kubernetes.io/pod-index"] = pod.Name[(set.Name.Length + 1)..],
+        };
+        return pod with { Metadata = pod.Metadata! with { Labels = labels } };
     }
+
+    /// <summary>Adds a volume for each claim template. It replaces a volume of the same name.</summary>
+    public static Pod WithStorage(StatefulSet set, Pod pod)
+    {
+        var claims = ClaimTemplates(set)
+            .Select(t => new Volume { Name = t.Name, PersistentVolumeClaim = new() { ClaimName = ClaimName(t, pod.Name) } })
+            .ToList();
+        var others = (pod.Spec!.Volumes ?? []).Where(v => !claims.Exists(c => c.Name == v.Name));
+        return pod with { Spec = pod.Spec with { Volumes = [.. claims, .. others] } };
+    }
+
+    /// <summary>Whether the pod has a volume for each claim template.</summary>
+    public static bool HasStorage(StatefulSet set, Pod pod) => ClaimTemplates(set).All(
+        t => pod.Spec?.Volumes?.Any(v => v.Name == t.Name && v.PersistentVolumeClaim?.ClaimName == ClaimName(t, pod.Name)) == true);
+
+    /// <summary>The volume claims of a pod.</summary>
+    public static IEnumerable<PersistentVolumeClaim> ClaimsFor(StatefulSet set, Pod pod) =>
+        ClaimTemplates(set).Select(template => template with
+        {
+            ApiVersion = "v1",
+            Kind = "PersistentVolumeClaim",
+            Metadata = (template.Metadata ?? new ObjectMeta()) with
+            {
+                Name = ClaimName(template, pod.Name),
+                Namespace = set.Namespace,
+                Labels = (set.Spec?.Selector?.MatchLabels ?? template.Labels).UnionBy(template.Labels, l => l.Key).ToDictionary(),
+            },
+            Status = null,
+        });
 
     /// <summary>Whether the claim's name matches a volume claim template of the set.</summary>
     public static bool MayUse(StatefulSet set, PersistentVolumeClaim claim) =>
         (set.Spec?.VolumeClaimTemplates ?? []).Any(t => claim.Name.StartsWith(ClaimName(t, set.Name + "-"), StringComparison.Ordinal));
+
+    /// <summary>Of several templates with the same name, the last one counts.</summary>
+    private static IEnumerable<PersistentVolumeClaim> ClaimTemplates(StatefulSet set) =>
+        (set.Spec?.VolumeClaimTemplates ?? []).GroupBy(t => t.Name, (_, same) => same.Last(), StringComparer.Ordinal);
 
     private static string ClaimName(PersistentVolumeClaim template, string pod) => $"{template.Name}-{pod}";
 }

@@ -5,109 +5,143 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.StatefulSets;
 
-/// <summary>The next step of a StatefulSet. With OrderedReady it creates or deletes one pod at a time, and only if all pods before it are
-/// available. With Parallel it creates and deletes pods at once. An update replaces up to <c>maxUnavailable</c> pods at a time.
-/// </summary>
-/// <param name="Create">The ordinals to create, with the revisions of their pods.</param>
-public sealed record StatefulSetPlan(IReadOnlyList<(int Ordinal, string Revision)> Create, IReadOnlyList<Pod> Delete)
+/// <summary>What happens to the pod of an ordinal that a StatefulSet should have.</summary>
+public enum ReplicaAction
 {
-    /// <summary>The maximum number of pods that are created at once. A StatefulSet can ask for two billion.</summary>
-    private const int Burst = 500;
-    private static readonly StatefulSetPlan Wait = new([], []);
+    Create,
+
+    /// <summary>The pod has ended. It is created again when it is gone.</summary>
+    Delete,
+
+    /// <summary>The pod is not available yet, or is being deleted.</summary>
+    Wait,
+
+    /// <summary>The pod's labels, its volumes and the owners of its claims are corrected, if necessary.</summary>
+    Verify,
+}
+
+/// <param name="Pod">Null if it is to be created.</param>
+/// <param name="Revision">The revision that a new pod gets.</param>
+public sealed record Replica(int Ordinal, Pod? Pod, string Revision, ReplicaAction Action);
+
+/// <summary>The next step of a StatefulSet, in the order of the members. With OrderedReady it ends at the first pod that is not available.
+/// With Parallel only an update waits for pods.</summary>
+/// <param name="Replicas">The wanted ordinals, in ascending order.</param>
+/// <param name="Condemned">The pods with other ordinals. The owners of their claims are corrected before any of them is deleted.</param>
+/// <param name="ScaleDown">The condemned pods to delete.</param>
+/// <param name="Outdated">The pods to delete for an update.</param>
+public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyList<Pod> Condemned, IReadOnlyList<Pod> ScaleDown,
+    IReadOnlyList<Pod> Outdated)
+{
+    /// <summary>The most pods that are created at once. A StatefulSet can ask for two billion.</summary>
+    private const int MaxCreations = 500;
 
     /// <param name="pods">The pods of the StatefulSet.</param>
-    /// <param name="current">The revision of ordinals below the partition.</param>
+    /// <param name="current">The revision from before the update.</param>
     /// <param name="update">The revision of the current template.</param>
     public static StatefulSetPlan For(StatefulSet set, IReadOnlyCollection<Pod> pods, string current, string update, DateTimeOffset now)
     {
-        if (set.IsBeingDeleted) return Wait;
-        var (first, count) = (set.Spec?.Ordinals?.Start ?? 0, set.Spec?.Replicas ?? 1);
-        var ordered = set.Spec?.PodManagementPolicy != "Parallel";
-        var byOrdinal =
-            pods.Where(p => StatefulPods.OrdinalOf(set, p) is not null).ToDictionary(p => StatefulPods.OrdinalOf(set, p)!.Value);
-        var partition = int.CreateSaturating((long)first + (set.Spec?.UpdateStrategy?.RollingUpdate?.Partition ?? 0));
-        var end = int.CreateSaturating((long)first + count);
-        var (create, delete) = (new List<(int, string)>(), new List<Pod>());
+        var replicas = new List<Replica>();
+        var plan = new StatefulSetPlan(replicas, [], [], []);
+        if (set.IsBeingDeleted) return plan;
+        var isOrdered = IsOrdered(set);
+        var byOrdinal = pods.Where(p => StatefulPods.OrdinalOf(set, p) is not null)
+            .ToDictionary(p => StatefulPods.OrdinalOf(set, p)!.Value);
+
+        // 1. Create the missing pods, and delete those that have ended.
+        var first = set.Spec?.Ordinals?.Start ?? 0;
+        var end = int.CreateSaturating((long)first + (set.Spec?.Replicas ?? 1));
+        var firstUpdated = (long)first + NotUpdated(set);
+        var creations = 0;
         for (var ordinal = first; ordinal < end; ordinal++)
         {
             var pod = byOrdinal.GetValueOrDefault(ordinal);
-            if (pod is null) create.Add((ordinal, ordinal < partition && set.Spec?.UpdateStrategy?.Type != "OnDelete" ? current : update));
-            else if (pod.IsTerminal && !pod.IsBeingDeleted) delete.Add(pod);
-            else if (!ordered || IsAvailable(set, pod, now)) continue;
-            if (ordered || create.Count == Burst) return new StatefulSetPlan(create, delete);
+            var action = ActionFor(set, pod, now);
+            replicas.Add(new Replica(ordinal, pod, ordinal < firstUpdated ? current : update, action));
+            if (isOrdered && action != ReplicaAction.Verify) return plan;
+            if (action == ReplicaAction.Create && ++creations == MaxCreations) return plan;
         }
-        if (create.Count > 0 || delete.Count > 0) return new StatefulSetPlan(create, delete);
-        var surplus = byOrdinal.Where(p => !StatefulPods.IsWanted(set, p.Key))
-            .OrderByDescending(p => p.Key)
-            .Select(p => p.Value)
-            .ToList();
-        if (surplus.Count > 0) return ScaleDown(set, surplus, byOrdinal, ordered, now);
-        if (set.Spec?.UpdateStrategy?.Type == "OnDelete") return Wait;
-        var next = Update(set, byOrdinal, partition, end, update, now);
-        if (set.Spec?.UpdateStrategy?.RollingUpdate?.MaxUnavailable?.Resolve(count, roundUp: false) is not (> 1 and var most)) return next;
-        var room = most - byOrdinal.Values.Count(p => !IsAvailable(set, p, now));
-        // Without room, the next pod is still replaced if it is not ready. A broken update could otherwise not be undone.
-        return new StatefulSetPlan([],
-            [.. room > 0 ? Outdated(byOrdinal, partition, update).Take(room) : next.Delete.Where(p => !p.IsReady)]);
+
+        // 2. Scale down, from the highest ordinal.
+        var condemned = byOrdinal.Where(p => !StatefulPods.IsWanted(set, p.Key)).OrderByDescending(p => p.Key)
+            .Select(p => p.Value).ToList();
+        plan = plan with { Condemned = condemned };
+        if (isOrdered && condemned.Count > 0) return plan with { ScaleDown = MayScaleDown(set, condemned, now) ? [condemned[0]] : [] };
+        plan = plan with { ScaleDown = condemned.FindAll(p => !p.IsBeingDeleted) };
+
+        // 3. Update, from the highest ordinal.
+        return IsOnDelete(set) ? plan : plan with { Outdated = NextOutdated(set, replicas, update, now) };
     }
+
+    public static bool IsOrdered(StatefulSet set) => set.Spec?.PodManagementPolicy != "Parallel";
 
     public static StatefulSetStatus Status(StatefulSet set, IReadOnlyCollection<Pod> pods, string current, string update,
         DateTimeOffset now)
     {
         var replicas = set.Spec?.Replicas ?? 1;
-        var live = pods.Where(p => !p.IsTerminal).ToList();
-        var (onCurrent, onUpdate) = (Count(current), Count(update));
-        var ready = live.Count(p => p.IsReady);
-        // When every pod has the update revision and is ready, it becomes the current revision.
-        if (onUpdate == replicas && ready == replicas && live.Count == replicas) (current, onCurrent) = (update, onUpdate);
-        return (set.Status ?? new StatefulSetStatus()) with
+        var members = pods.Where(p => StatefulPods.OrdinalOf(set, p) is not null).ToList();
+        var ready = members.FindAll(p => p.Phase == PodPhase.Running && p.IsReady);
+        var allAreUpdatedAndReady = Count(update) == replicas && ready.Count == replicas && members.Count == replicas;
+        if (allAreUpdatedAndReady && !IsOnDelete(set)) current = update;
+        return new StatefulSetStatus
         {
-            Replicas = live.Count,
-            ReadyReplicas = ready,
-            AvailableReplicas = live.Count(p => p.IsAvailable(set.Spec?.MinReadySeconds ?? 0, now)),
-            CurrentReplicas = onCurrent,
-            UpdatedReplicas = onUpdate,
+            Replicas = members.Count,
+            ReadyReplicas = ready.Count,
+            AvailableReplicas = ready.Count(p => p.IsAvailable(set.Spec?.MinReadySeconds ?? 0, now)),
+            CurrentReplicas = Count(current),
+            UpdatedReplicas = Count(update),
             CurrentRevision = current,
             UpdateRevision = update,
             ObservedGeneration = set.Metadata?.Generation,
             CollisionCount = set.Status?.CollisionCount ?? 0,
         };
 
-        int Count(string revision) =>
-            live.Count(p => !p.IsBeingDeleted && p.Labels.GetValueOrDefault(StatefulPods.RevisionLabel) == revision);
+        int Count(string revision) => members.Count(p => !p.IsBeingDeleted && StatefulPods.RevisionOf(p) == revision);
     }
 
-    /// <summary>
-    /// Deletes the pod with the highest ordinal. With ordered management it waits while that pod is unavailable, unless it is the first
-    /// unavailable one.
-    /// </summary>
-    private static StatefulSetPlan ScaleDown(StatefulSet set, List<Pod> surplus, Dictionary<int, Pod> pods, bool ordered,
-        DateTimeOffset now)
+    private static ReplicaAction ActionFor(StatefulSet set, Pod? pod, DateTimeOffset now)
     {
-        if (!ordered) return new StatefulSetPlan([], [.. surplus.Where(p => !p.IsBeingDeleted)]);
-        var last = surplus[0];
-        var firstIdle = pods.OrderBy(p => p.Key).Select(p => p.Value).FirstOrDefault(p => !IsAvailable(set, p, now));
-        return last.IsBeingDeleted || (!IsAvailable(set, last, now) && last != firstIdle) ? Wait : new StatefulSetPlan([], [last]);
+        if (pod is null) return ReplicaAction.Create;
+        if (pod.IsTerminal) return pod.IsBeingDeleted ? ReplicaAction.Wait : ReplicaAction.Delete;
+        var isServing = pod.Phase == PodPhase.Running && IsAvailable(set, pod, now);
+        return isServing || !IsOrdered(set) ? ReplicaAction.Verify : ReplicaAction.Wait;
     }
 
-    /// <summary>Updates one pod at a time, starting with the highest ordinal. It waits while a pod is not available.</summary>
-    private static StatefulSetPlan Update(StatefulSet set, Dictionary<int, Pod> pods, int partition, int end, string update,
-        DateTimeOffset now)
+    /// <summary>How many of the lowest ordinals are created with the revision from before the update. Without a partition these are the
+    /// ones that the update has not reached, so that a broken release does not spread.</summary>
+    private static int NotUpdated(StatefulSet set) => set.Spec?.UpdateStrategy switch
     {
-        for (var ordinal = end - 1; ordinal >= Math.Max(partition, 0); ordinal--)
-        {
-            if (!pods.TryGetValue(ordinal, out var pod)) return Wait;
-            if (pod.Labels.GetValueOrDefault(StatefulPods.RevisionLabel) != update)
-                return pod.IsBeingDeleted ? Wait : new StatefulSetPlan([], [pod]);
-            if (!IsAvailable(set, pod, now)) return Wait;
-        }
-        return Wait;
+        { Type: "OnDelete" } => 0,
+        { RollingUpdate: { } rolling } => rolling.Partition ?? 0,
+        _ => set.Status?.CurrentReplicas ?? 0,
+    };
+
+    /// <summary>The highest pod is deleted if it is available, or if it is the only one that is not.</summary>
+    private static bool MayScaleDown(StatefulSet set, List<Pod> condemned, DateTimeOffset now)
+    {
+        if (condemned[0].IsBeingDeleted) return false;
+        return IsAvailable(set, condemned[0], now) || condemned.Skip(1).All(p => IsAvailable(set, p, now));
     }
 
-    private static IEnumerable<Pod> Outdated(Dictionary<int, Pod> pods, int partition, string update) =>
-        pods.Where(p => p.Key >= partition).OrderByDescending(p => p.Key).Select(p => p.Value)
-            .Where(p => !p.IsBeingDeleted && p.Labels.GetValueOrDefault(StatefulPods.RevisionLabel) != update);
+    private static List<Pod> NextOutdated(StatefulSet set, List<Replica> replicas, string update, DateTimeOffset now)
+    {
+        var rolling = set.Spec?.UpdateStrategy?.RollingUpdate;
+        var targets = replicas.Skip(rolling?.Partition ?? 0).Select(r => r.Pod).Reverse().ToList();
+        var next = targets.SkipWhile(p => !IsOutdated(p) && IsAvailable(set, p, now)).FirstOrDefault();
+        if (rolling?.MaxUnavailable?.Resolve(replicas.Count, roundUp: false) is not (> 1 and var maxUnavailable))
+            return IsOutdated(next) ? [next!] : [];
 
-    private static bool IsAvailable(StatefulSet set, Pod pod, DateTimeOffset now) =>
-        pod.Phase == "Running" && !pod.IsBeingDeleted && pod.IsAvailable(set.Spec?.MinReadySeconds ?? 0, now);
+        // Unlike Kubernetes, the field takes effect without the feature gate MaxUnavailableStatefulSet.
+        var room = maxUnavailable - replicas.Count(r => !IsAvailable(set, r.Pod, now));
+        if (room > 0) return [.. targets.Where(IsOutdated).OfType<Pod>().Take(room)];
+        // Without room, the next pod is still replaced if it is not ready. A broken update could otherwise not be undone.
+        return IsOutdated(next) && !next!.IsReady ? [next!] : [];
+
+        bool IsOutdated(Pod? pod) => pod is { IsBeingDeleted: false } && StatefulPods.RevisionOf(pod) != update;
+    }
+
+    private static bool IsOnDelete(StatefulSet set) => set.Spec?.UpdateStrategy?.Type == "OnDelete";
+
+    private static bool IsAvailable(StatefulSet set, Pod? pod, DateTimeOffset now) =>
+        pod is { IsBeingDeleted: false } && pod.IsAvailable(set.Spec?.MinReadySeconds ?? 0, now);
 }

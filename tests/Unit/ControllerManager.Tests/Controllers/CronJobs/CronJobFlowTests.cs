@@ -75,6 +75,25 @@ public sealed class CronJobFlowTests
         Assert.Single(world.All<Job>(), j => j.IsControlledBy(cron));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_job_that_exists_already_becomes_active_only_if_the_CronJob_owns_it(bool isOwned)
+    {
+        await using var world = new ControllerWorld(new() { Process = new() { Controllers = ["cronjob-controller"] } }, true, _time);
+        var cron = await world.CreateAsync(Cron("backup", "0 * * * *"));
+        await world.CreateAsync(CompletedJob(cron));
+        var job = CronJobPlan.For(cron, [], Now).Create!;
+        job = await world.CreateAsync(isOwned ? job : job with { Metadata = job.Metadata! with { OwnerReferences = null } });
+        await UntilJobAsync(world, cron, Now);
+
+        world.Resume();
+
+        await world.UntilCachedAsync<CronJob>(c => c.Status?.LastSuccessfulTime is not null);
+        var status = world.All<CronJob>()[0].Status!;
+        Assert.Equal(isOwned ? (job.Uid, Now) : (null, LastStart), (status.Active?.Single().Uid, status.LastScheduleTime!.Value.Value));
+    }
+
     private static Task UntilJobAsync(ControllerWorld world, CronJob cron, DateTimeOffset due) =>
         world.UntilCachedAsync<Job>(j => j.Name == CronJobPlan.JobName(cron, due));
 

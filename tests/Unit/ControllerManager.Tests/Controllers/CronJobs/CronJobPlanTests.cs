@@ -34,12 +34,15 @@ public sealed class CronJobPlanTests
         },
     };
 
+    private static CronJob Running(CronJob cron, Job job) =>
+        cron with { Status = CronJobPlan.Started(new(), job, job.Status!.StartTime!.Value.Value) };
+
     [Fact]
     public void TheLatestMissedTimeStartsOneJob()
     {
         var plan = CronJobPlan.For(Cron(), [], Now);
         Assert.Equal($"tick-{Now.ToUnixTimeSeconds() / 60}", plan.Create!.Metadata!.Name);
-        Assert.Equal(Now, plan.Status.LastScheduleTime!.Value.Value);
+        Assert.Equal(Now, plan.Due);
         Assert.Equal(Now.AddMinutes(10), plan.CheckAgainAt);
         Assert.Null(CronJobPlan.For(Cron(last: Now), [], Now.AddMinutes(1)).Create);
     }
@@ -53,7 +56,7 @@ public sealed class CronJobPlanTests
     {
         var cron = Cron(deadline: deadline);
         var plan = CronJobPlan.For(cron with { Spec = cron.Spec! with { Schedule = schedule } }, [], Now);
-        Assert.Equal(minutes is { } m ? Now.AddMinutes(m) : (DateTimeOffset?)null, plan.Status.LastScheduleTime?.Value);
+        Assert.Equal(minutes is { } m ? Now.AddMinutes(m) : (DateTimeOffset?)null, plan.Create is null ? null : plan.Due);
         Assert.Equal(schedule == "@every 7m" ? Now.AddMinutes(5) : Now.AddMinutes(10), plan.CheckAgainAt);
     }
 
@@ -63,7 +66,7 @@ public sealed class CronJobPlanTests
         var cron = Cron(last: Now.AddYears(-30));
         var plan = CronJobPlan.For(cron with { Spec = cron.Spec! with { Schedule = "@every 1s" } }, [], Now);
         Assert.Equal("TooManyMissedTimes", Assert.Single(plan.Events).Reason);
-        Assert.Equal(Now, plan.Status.LastScheduleTime!.Value.Value);
+        Assert.Equal(Now, plan.Due);
     }
 
     [Theory]
@@ -85,18 +88,63 @@ public sealed class CronJobPlanTests
     [Fact]
     public void AChangeOfARunningJobDoesNotChangeTheStatus()
     {
-        var cron = Cron() with { Status = CronJobPlan.For(Cron(last: Now), [Run(0)], Now).Status };
+        var cron = Running(Cron(), Run(0));
         var changed = Run(0) with { Metadata = Run(0).Metadata! with { ResourceVersion = "2" } };
-        Assert.Equal(cron.Status.Active, CronJobPlan.For(cron, [changed], Now).Status.Active);
+        Assert.Equal(cron.Status!.Active, CronJobPlan.For(cron, [changed], Now).Status.Active);
+    }
+
+    [Fact]
+    public void AJobThatIsNotInTheStatusIsReportedAndForbidsNothing()
+    {
+        var plan = CronJobPlan.For(Cron("Forbid", Now.AddMinutes(-10)), [Run(10)], Now);
+        Assert.Equal("UnexpectedJob", Assert.Single(plan.Events).Reason);
+        Assert.Null(plan.Status.Active);
+        Assert.NotNull(plan.Create);
+    }
+
+    [Theory]
+    [InlineData(0, null)]
+    [InlineData(1, "Saw completed job: tick-0, condition: Complete")]
+    public void AFinishedJobIsReportedUnlessItIsDeletedAtOnce(int limit, string? message)
+    {
+        var cron = Running(Cron(), Run(0));
+        var plan = CronJobPlan.For(cron with { Spec = cron.Spec! with { SuccessfulJobsHistoryLimit = limit } }, [Run(0, "Complete")], Now);
+        Assert.Equal(message, plan.Events.Select(e => e.Message).SingleOrDefault());
+        Assert.Null(plan.Status.Active);
+    }
+
+    [Theory]
+    [InlineData(100, false)]
+    [InlineData(101, true)]
+    public void MoreThanAHundredMissedTimesCauseAWarning(int missed, bool warns) =>
+        Assert.Equal(warns, CronJobPlan.For(Cron(last: Now.AddMinutes(-10 * missed)), [], Now).Events.Count > 0);
+
+    [Fact]
+    public void AnIrregularScheduleSkipsTimesThatAreLongPast()
+    {
+        var cron = Cron(last: Now.AddMinutes(-30));
+        var plan = CronJobPlan.For(cron with { Spec = cron.Spec! with { Schedule = "0,1 * * * *" } }, [], Now.AddMinutes(30));
+        Assert.Equal((null, Now.AddHours(1)), (plan.Create, plan.CheckAgainAt));
+    }
+
+    [Theory]
+    [InlineData("0 4 30 2 *", null, false, "invalid schedule: 0 4 30 2 * : time difference between two schedules is less than 1 second")]
+    [InlineData("0 4 * * *", "Mars/Olympus", true, "invalid timeZone: \"Mars/Olympus\": unknown time zone Mars/Olympus")]
+    public void AnInvalidScheduleIsReportedAndTheStatusIsStillKept(string schedule, string? zone, bool suspend, string message)
+    {
+        var spec = Cron().Spec! with { Schedule = schedule, TimeZone = zone, Suspend = suspend };
+        var plan = CronJobPlan.For(Cron() with { Spec = spec }, [Run(10, "Complete")], Now);
+        Assert.Equal(message, Assert.Single(plan.Events).Message);
+        Assert.NotNull(plan.Status.LastSuccessfulTime);
     }
 
     [Fact]
     public void ForbidWaitsReplaceRemoves()
     {
-        var forbid = CronJobPlan.For(Cron("Forbid", Now.AddMinutes(-10)), [Run(10)], Now);
+        var forbid = CronJobPlan.For(Running(Cron("Forbid"), Run(10)), [Run(10)], Now);
         Assert.Null(forbid.Create);
         Assert.Equal("JobAlreadyActive", Assert.Single(forbid.Events).Reason);
-        var replace = CronJobPlan.For(Cron("Replace", Now.AddMinutes(-10)), [Run(10)], Now);
+        var replace = CronJobPlan.For(Running(Cron("Replace"), Run(10)), [Run(10)], Now);
         Assert.NotNull(replace.Create);
         Assert.Equal("tick-10", Assert.Single(replace.Replace).Metadata!.Name);
         var manual = Run(10) with { Metadata = new ObjectMeta { Namespace = "default", Name = "manual", Uid = "manual" } };

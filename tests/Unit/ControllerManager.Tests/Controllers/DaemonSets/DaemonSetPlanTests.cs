@@ -102,20 +102,20 @@ public sealed class DaemonSetPlanTests
     [Fact]
     public void RevisionsRememberTemplatesAndAnUndoGetsANewNumber()
     {
-        var first = RevisionPlan.For(Set, "DaemonSet", Template("v1"), DaemonPods.HashLabel, [], 10, null, new HashSet<string>());
+        var first = Plan("v1", 10);
         Assert.Equal(1, first.Create!.Revision);
         Assert.Equal(
             """{"spec":{"template":{"$patch":"replace","metadata":{"labels":{"app":"web"}},"spec":{"containers":[{"image":"v1","name":"c","resources":{}}]}}}}""",
             first.Current.Data!.Value.GetRawText());
-        var second = RevisionPlan.For(Set, "DaemonSet", Template("v2"), DaemonPods.HashLabel, [first.Current], 10, null,
-            new HashSet<string>());
+        var second = Plan("v2", 10, first.Current);
         Assert.Equal(2, second.Create!.Revision);
-        var undone = RevisionPlan.For(Set, "DaemonSet", Template("v1"), DaemonPods.HashLabel, [first.Current, second.Current], 0, null,
-            new HashSet<string>());
-        Assert.Equal((first.Current.Metadata!.Name, 3), (undone.Update!.Metadata!.Name, undone.Update.Revision));
-        Assert.Equal(second.Current.Metadata!.Name, Assert.Single(undone.Delete).Metadata!.Name);
-        Assert.Empty(RevisionPlan.For(Set, "DaemonSet", Template("v2"), DaemonPods.HashLabel, [first.Current, second.Current], -1, null,
-            new HashSet<string>()).Delete);
+        var undone = Plan("v1", 0, first.Current, second.Current);
+        Assert.Equal((first.Current.Name, 3), (Assert.Single(undone.Update).Name, undone.Update[0].Revision));
+        Assert.Equal(second.Current.Name, Assert.Single(undone.Delete).Name);
+        Assert.Empty(Plan("v2", -1, first.Current, second.Current).Delete);
         Assert.Equal("v1", undone.Current.Template()!.Spec!.Containers[0].Image);
+
+        static RevisionPlan Plan(string image, int limit, params ControllerRevision[] known) => RevisionPlan.ForDaemonSet(
+            Set with { Spec = Set.Spec! with { RevisionHistoryLimit = limit } }, Template(image), known, new HashSet<string>());
     }
 }

@@ -31,7 +31,7 @@ public sealed class DaemonSetStepTests
     [Fact]
     public void AnUnscheduledPodIsDeletedWhenItsNodeIsGone()
     {
-        var pod = DaemonPods.Create(Set(Spec), new Node { Metadata = new() { Name = "gone" } }, "new");
+        var pod = DaemonPods.Create(Set(Spec), "gone", "new");
         Assert.Equal("-waiting", Plan(Spec, On("a"), On("b"), On("c"), pod with { Metadata = pod.Metadata! with { Name = "waiting" } }));
     }
 
@@ -65,7 +65,7 @@ public sealed class DaemonSetStepTests
     [Fact]
     public void AScheduledPodStaysInsteadOfAnOlderOneThatWaits()
     {
-        var waiting = DaemonPods.Create(Set(Spec), Nodes[0], "new");
+        var waiting = DaemonPods.Create(Set(Spec), "a", "new");
         waiting = waiting with { Metadata = waiting.Metadata! with { Name = "waiting", CreationTimestamp = Now.AddHours(-1) } };
         Assert.Equal("-waiting", Plan(Spec, waiting, On("a"), On("b"), On("c")));
     }
@@ -103,8 +103,62 @@ public sealed class DaemonSetStepTests
 
     [Fact]
     public void APodThatSucceededIsNotReportedAsFailed() => Assert.Equal(
-        ("SucceededDaemonPod", "Found succeeded daemon pod default/a on node a, will try to delete it"),
+        ("Normal", "SucceededDaemonPod", "Found succeeded daemon pod default/a on node a, will try to delete it"),
         Assert.Single(DaemonSetPlan.For(Set(Spec), Nodes, [On("a", phase: "Succeeded")], "new", Now).Events));
+
+    [Fact]
+    public void TheStatusCountsATerminatingPodUntilItHasEnded()
+    {
+        var status = DaemonSetPlan.Status(Set(Spec), Nodes, [On("a").Deleting(), On("b", phase: "Failed").Deleting()], "new", Now);
+        Assert.Equal((1, 1, 1), (status.CurrentNumberScheduled, status.NumberReady, status.UpdatedNumberScheduled));
+    }
+
+    [Fact]
+    public void OnlyTheFailedPodOfANodeInBackoffWaits()
+    {
+        var delays = new Dictionary<string, TimeSpan> { ["a"] = TimeSpan.FromSeconds(32), ["b"] = TimeSpan.FromSeconds(4) };
+        Pod[] pods = [On("a", phase: "Failed"), On("b", phase: "Succeeded"), On("c", phase: "Failed")];
+        var plan = DaemonSetPlan.For(Set(Spec), Nodes, pods, "new", Now, delays);
+        Assert.Equal(["b", "c"], plan.Delete.Select(p => p.Name));
+        Assert.Equal(("c", delays["a"]), (Assert.Single(plan.FailedOn), plan.RetryAfter));
+    }
+
+    [Fact]
+    public void WithASurgeAPodIsReplacedWhileItTerminates() => Assert.Equal("+a", Plan(
+        Spec with { UpdateStrategy = new() { RollingUpdate = new() { MaxSurge = 1 } } }, On("a").Deleting(), On("b"), On("c")));
+
+    [Fact]
+    public void AnUnavailablePodOnADeletedNodeHoldsUpTheUpdate() =>
+        Assert.Equal("", Plan(Spec, On("a", "old"), On("b"), On("c"), On("gone", ready: false)));
+
+    [Fact]
+    public void APodWithTheGenerationOfTheTemplateIsUpdated()
+    {
+        var set = Set(Spec);
+        var annotations = new Dictionary<string, string> { ["deprecated.daemonset.template.generation"] = "3" };
+        set = set with { Metadata = set.Metadata! with { Annotations = annotations } };
+        var pod = DaemonPods.Create(set, "a", "other");
+        Assert.Equal("3", pod.Labels["pod-template-generation"]);
+        Assert.True(DaemonPods.IsUpdated(set, pod, "new"));
+        Assert.False(DaemonPods.IsUpdated(set, On("a", "old"), "new"));
+    }
+
+    [Fact]
+    public void TheNameOfTheNodeReplacesTheRequiredAffinity()
+    {
+        var term = new NodeSelectorTerm { MatchExpressions = [new() { Key = "disk", Operator = "Exists" }] };
+        var own = new NodeAffinity { RequiredDuringSchedulingIgnoredDuringExecution = new() { NodeSelectorTerms = [term, term] } };
+        var template = new PodTemplateSpec { Spec = new() { Affinity = new() { NodeAffinity = own } } };
+        var affinity = DaemonPods.Create(Set(new() { Template = template }), "a", "new").Spec!.Affinity!.NodeAffinity!;
+        Assert.Null(Assert.Single(affinity.RequiredDuringSchedulingIgnoredDuringExecution!.NodeSelectorTerms).MatchExpressions);
+    }
+
+    [Fact]
+    public void AtMost250PodsAreCreatedAtOnce()
+    {
+        Node[] nodes = [.. Enumerable.Range(0, 300).Select(i => new Node { Metadata = new() { Name = $"n{i}" } })];
+        Assert.Equal(250, DaemonSetPlan.For(Set(Spec), nodes, [], "new", Now).Create.Count);
+    }
 
     private static DaemonSet Set(DaemonSetSpec spec) =>
         new() { Metadata = new() { Namespace = "default", Name = "agent", Uid = "ds" }, Spec = spec };

@@ -106,12 +106,53 @@ public sealed class JobFlowTests
         Assert.Equal(1, (await time.FirstDelay.Task).TotalSeconds, precision: 1);
     }
 
+    [Fact]
+    public async Task The_deadline_is_kept_while_pods_are_refused()
+    {
+        var time = new StoppedTime();
+        await using var world = new ControllerWorld(new() { Process = new() { Controllers = ["job-controller"] } }, time: time);
+        world.Api.OnWrite = (type, _) => { if (type.Kind == "Pod") throw ApiErrors.BadRequest("refused"); };
+
+        await world.CreateAsync(new Job
+        {
+            Metadata = new() { Namespace = "default", Name = "job" },
+            Spec = new() { ActiveDeadlineSeconds = 40, Selector = new() { MatchLabels = App }, Template = Template("v1") },
+        });
+
+        // The first timer is that of the deadline, not that of the retry.
+        Assert.Equal(40, (await time.FirstDelay.Task).TotalSeconds, precision: 1);
+    }
+
+    [Fact]
+    public async Task A_finished_Job_adopts_no_pod()
+    {
+        await using var world = new ControllerWorld(new() { Process = new() { Controllers = ["job-controller"] } }, paused: true);
+        var job = await world.CreateAsync(new Job
+        {
+            Metadata = new() { Namespace = "default", Name = "job" },
+            Spec = new() { Selector = new() { MatchLabels = App }, Template = Template("v1") },
+            Status = new() { Conditions = [new() { Type = "Complete", Status = "True" }] },
+        });
+        var tracked = new ObjectMeta { Namespace = "default", Labels = App, Finalizers = [JobPods.TrackingFinalizer] };
+        await world.CreateAsync(WholePod("orphan") with { Metadata = tracked with { Name = "orphan" } });
+        var own = tracked with { Name = "own", OwnerReferences = [ControllerReference.To(job)] };
+        await world.CreateAsync(WholePod("own") with { Metadata = own });
+        await world.UntilCachedAsync<Pod>(p => p.Name == "own");
+
+        world.Resume();
+
+        await world.Api.UntilAsync(() => !world.All<Pod>().Any(JobPods.HasTrackingFinalizer), "the release of both pods");
+        Assert.Null(world.All<Pod>()[0].ControllerRef);
+    }
+
     /// <summary>Its timers never fire. It records the first delay that one of them is changed to.</summary>
     private sealed class StoppedTime : TimeProvider
     {
         public TaskCompletionSource<TimeSpan> FirstDelay { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public override long GetTimestamp() => 0;
+
+        public override DateTimeOffset GetUtcNow() => Now;
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
             new StoppedTimer(FirstDelay);

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
 using MiniKube.ControlPlane.ControllerManager.Controllers.TtlAfterFinished;
+using MiniKube.ControlPlane.ControllerManager.Protections;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Batch;
 using static MiniKube.ControllerManager.Tests.Scenario;
@@ -102,12 +103,13 @@ public sealed class JobPlanTests
     }
 
     [Fact]
-    public void ANodeCannotChangeTheIndexOfItsPod()
+    public void OnlyTheProtectionStopsANodeFromChangingTheIndexOfItsPod()
     {
         var world = new JobWorld(new JobSpec { Completions = 4, Parallelism = 1, CompletionMode = "Indexed" });
         world.Step();
         var forged = world.Pods[0].Metadata! with { Annotations = new Dictionary<string, string> { [JobPods.IndexKey] = "2" } };
-        Assert.Equal(0, JobPods.IndexOf(world.Pods[0] with { Metadata = forged }));
+        Assert.Equal(2, JobPods.IndexOf(world.Pods[0] with { Metadata = forged }));
+        Assert.Equal(0, JobPods.IndexOf(JobIndexLabels.Trust(world.Pods[0] with { Metadata = forged })));
     }
 
     [Fact]

@@ -19,6 +19,14 @@ public sealed class JobStatusTests
     }
 
     [Fact]
+    public void ASuspendedJobWithoutCompletionsCompletesWithoutAStart()
+    {
+        var status = Next(new JobSpec { Completions = 0, Suspend = true }, new JobStatus());
+        Assert.Equal(["SuccessCriteriaMet", "Complete"], status.Conditions!.Select(c => c.Type));
+        Assert.Null(status.StartTime);
+    }
+
+    [Fact]
     public void AJobDoesNotCompleteBeforeItStarted()
     {
         var status = Next(new JobSpec { Completions = 1 }, new JobStatus { Succeeded = 1, StartTime = Now.AddMinutes(1) });
@@ -32,8 +40,9 @@ public sealed class JobStatusTests
     [Fact]
     public void AnIndexThatWasScaledAwayHasNotFailed()
     {
-        var labels = new Dictionary<string, string> { ["batch.kubernetes.io/job-completion-index"] = "9" };
-        var pod = new Pod { Metadata = new ObjectMeta { Name = "p", Uid = "p", Labels = labels }, Status = new() { Phase = "Failed" } };
+        var index = new Dictionary<string, string> { ["batch.kubernetes.io/job-completion-index"] = "9" };
+        var metadata = new ObjectMeta { Name = "p", Uid = "p", Annotations = index, Finalizers = [JobPods.TrackingFinalizer] };
+        var pod = new Pod { Metadata = metadata, Status = new() { Phase = "Failed" } };
         Assert.Equal("", Next(Indexed, new JobStatus(), pod).FailedIndexes);
     }
 

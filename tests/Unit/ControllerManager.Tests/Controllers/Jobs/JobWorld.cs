@@ -29,7 +29,7 @@ internal sealed class JobWorld(JobSpec spec)
     public void Step(bool release = true)
     {
         foreach (var pod in Pods) _ends.Observe(pod, Clock);
-        Last = JobPlan.For(Job, [.. Pods.Select(AsKept)], _ends, settled: true, Clock);
+        Last = JobPlan.For(Job, [.. Pods.Select(AsKept)], _ends, settled: true, Clock, Last?.Backoff ?? default);
         Job = Job with { Status = Last.Status };
         Events.AddRange(Last.Events);
         foreach (var pod in Last.Release.Where(_ => release).Select(Whole))

@@ -3,6 +3,7 @@ using MiniKube.ControllerManager.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Api.Types.Core;
 using static MiniKube.ControllerManager.Tests.Scenario;
 
 namespace MiniKube.ControllerManager.Tests.Controllers.Revisions;
@@ -30,10 +31,10 @@ public sealed class RevisionTests
 
         Assert.Equal(applied, created.Annotations);
         Assert.Same(earlier, Plan([earlier]).Current);
-        Assert.True(Plan([earlier]) is { Create: null, Update: null, Delete: [] });
+        Assert.True(Plan([earlier]) is { Create: null, Update: [], Delete: [] });
 
         RevisionPlan Plan(ControllerRevision[] known) =>
-            RevisionPlan.For(owner, "DaemonSet", Template("v1"), "controller-revision-hash", known, 10, null, new HashSet<string>());
+            RevisionPlan.ForDaemonSet(owner, Template("v1"), known, new HashSet<string>());
     }
 
     [Fact]
@@ -44,14 +45,15 @@ public sealed class RevisionTests
         var stale = await revisions.CreateAsync(new ControllerRevision { Metadata = Name, Revision = 1 }, default);
         var current = await revisions.UpdateAsync(stale with { Revision = 3 }, default);
 
-        var plan = new RevisionPlan(current, null, null, [stale]);
-        await new RevisionWriter(client, new NoEvents()).ApplyAsync(new DaemonSet { Metadata = Name }, Web, plan, default);
+        var plan = new RevisionPlan(current, null, [], [stale]);
+        await new RevisionWriter(client, new NoEvents()).TryApplyAsync(new DaemonSet { Metadata = Name }, Web, plan, default);
 
         Assert.NotNull(await revisions.FindAsync("default", "web", default));
     }
 
     [Theory]
-    [InlineData("controller-revision-hash", 0)]
+    [InlineData("controller.kubernetes.io/hash", 0)]
+    [InlineData("controller-revision-hash", 1)]
     [InlineData("statefulset.kubernetes.io/pod-name", 1)]
     public async Task A_StatefulSet_creates_nothing_that_its_selector_would_not_match(string label, int revisions)
     {
@@ -82,6 +84,62 @@ public sealed class RevisionTests
         Assert.InRange(BytesToPlan(large), 0, 1_000_000);
     }
 
+    [Fact]
+    public void The_revision_of_a_StatefulSet_has_the_hash_label_of_Kubernetes()
+    {
+        var created = RevisionPlan.ForStatefulSet(new() { Metadata = Name }, Template("v1"), [], new HashSet<string>()).Current;
+        Assert.Equal(["app", "controller.kubernetes.io/hash"], created.Labels.Keys);
+        Assert.Equal("web-" + created.Labels["controller.kubernetes.io/hash"], created.Name);
+    }
+
+    [Fact]
+    public void Revisions_in_use_count_towards_the_limit_of_a_DaemonSet_only()
+    {
+        ControllerRevision[] known = [Stored("a", "v1", 1), Stored("b", "v2", 2), Stored("c", "v3", 3)];
+        var daemons = new DaemonSet { Metadata = Name, Spec = new() { RevisionHistoryLimit = 1 } };
+        var stateful = new StatefulSet { Metadata = Name, Spec = new() { RevisionHistoryLimit = 1 } };
+        HashSet<string> inUse = ["a"];
+
+        Assert.Equal("b", Assert.Single(RevisionPlan.ForDaemonSet(daemons, Template("v3"), known, inUse).Delete).Name);
+        Assert.Empty(RevisionPlan.ForStatefulSet(stateful, Template("v3"), known, inUse).Delete);
+    }
+
+    [Fact]
+    public async Task A_DaemonSet_keeps_the_latest_of_equal_revisions_and_relabels_its_pods()
+    {
+        await using var world = new ControllerWorld(new() { Process = new() { Controllers = ["daemonset-controller"] } });
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" } });
+        await world.CreateAsync(new DaemonSet { Metadata = Name, Spec = new() { Selector = Web, Template = Template("v1") } });
+        await world.UntilCachedAsync<DaemonSet>(s => s.Status?.NumberReady == 1);
+        var pod = world.All<Pod>().Single();
+
+        await world.CreateAsync(Stored("copy", "v1", 2));
+
+        await world.Api.UntilAsync(() => world.All<ControllerRevision>() is [{ Name: "copy" }], "the deletion of the duplicate");
+        Assert.Equal((pod.Uid, "copy"), world.All<Pod>().Select(p => (p.Uid, p.Labels[RevisionPlan.PodLabel])).Single());
+    }
+
+    [Fact]
+    public async Task A_name_that_another_template_has_raises_the_collision_count()
+    {
+        await using var world = new ControllerWorld(new() { Process = new() { Controllers = ["statefulset-controller"] } });
+        var set = new StatefulSet { Metadata = Name, Spec = new() { Selector = Web, Template = Template("v1") } };
+        var taken = RevisionPlan.FirstPodLabel(set, Template("v1"));
+        await world.CreateAsync(Stored(taken, "other", 1));
+
+        await world.CreateAsync(set);
+
+        await world.UntilCachedAsync<StatefulSet>(s => s.Status is { CollisionCount: 1, Replicas: 1 });
+        Assert.NotEqual(taken, world.All<Pod>().Single().Labels[RevisionPlan.PodLabel]);
+    }
+
+    private static ControllerRevision Stored(string name, string image, long number)
+    {
+        var labels = new Dictionary<string, string>(App) { [RevisionPlan.PodLabel] = name };
+        var revision = RevisionPlan.ForDaemonSet(new() { Metadata = Name }, Template(image), [], new HashSet<string>()).Current;
+        return revision with { Metadata = Name with { Name = name, Labels = labels }, Revision = number };
+    }
+
     private static ControllerRevision Revision(string podSpec) =>
         new() { Metadata = Name, Data = JsonElement.Parse($$"""{"spec":{"template":{"spec":{{podSpec}} } } }""") };
 
@@ -89,7 +147,7 @@ public sealed class RevisionTests
     {
         var owner = new DaemonSet { ApiVersion = "apps/v1", Kind = "DaemonSet", Metadata = Name };
         var before = GC.GetAllocatedBytesForCurrentThread();
-        Assert.NotNull(RevisionPlan.For(owner, "DaemonSet", Template("v1"), "hash", [known], 10, null, new HashSet<string>()).Create);
+        Assert.NotNull(RevisionPlan.ForDaemonSet(owner, Template("v1"), [known], new HashSet<string>()).Create);
         return GC.GetAllocatedBytesForCurrentThread() - before;
     }
 

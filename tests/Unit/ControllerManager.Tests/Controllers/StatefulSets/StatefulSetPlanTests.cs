@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.StatefulSets;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
+using static MiniKube.ControllerManager.Tests.Controllers.StatefulSets.PlanText;
 using static MiniKube.ControllerManager.Tests.Scenario;
 
 namespace MiniKube.ControllerManager.Tests.Controllers.StatefulSets;
@@ -29,9 +30,6 @@ public sealed class StatefulSetPlanTests
 
     private static Pod Member(int ordinal, string revision = "r1", bool ready = true) =>
         Pod($"db-{ordinal}", ready, labels: new Dictionary<string, string> { ["app"] = "web", [StatefulPods.RevisionLabel] = revision });
-
-    private static string Text(StatefulSetPlan plan) =>
-        string.Join(' ', plan.Create.Select(c => $"+{c.Ordinal}:{c.Revision}").Concat(plan.Delete.Select(p => "-" + p.Metadata!.Name)));
 
     [Fact]
     public void OrderedPodsComeOneByOneAndGoInReverse()
@@ -62,7 +60,7 @@ public sealed class StatefulSetPlanTests
 
     [Fact]
     public void HugeSetsGrowInSteps() =>
-        Assert.Equal(500, StatefulSetPlan.For(Set(int.MaxValue, "Parallel"), [], "r1", "r1", Now).Create.Count);
+        Assert.Equal(500, StatefulSetPlan.For(Set(int.MaxValue, "Parallel"), [], "r1", "r1", Now).Replicas.Count);
 
     [Theory]
     [InlineData(1, int.MaxValue, "")]
@@ -113,11 +111,33 @@ public sealed class StatefulSetPlanTests
     }
 
     [Fact]
+    public void APodHasAGenerateNameAndItsClaimsComeFirst()
+    {
+        var template = new PodTemplateSpec { Spec = new() { Volumes = [new() { Name = "cache" }, new() { Name = "data" }] } };
+        var pod = StatefulPods.Create(Set(3), template, "r1", 2);
+        Assert.Equal(("db-", "2"), (pod.Metadata!.GenerateName, pod.Labels["apps.kubernetes.io/pod-index"]));
+        Assert.Equal(["data", "cache"], pod.Spec!.Volumes!.Select(v => v.Name));
+    }
+
+    [Theory]
+    [InlineData("Delete", true)]
+    [InlineData("Retain", false)]
+    public void TheClaimOfAnEarlierPodIsLeftAloneAndDelaysTheNewOneOnlyIfThePolicyDeletesIt(string whenScaled, bool isStale)
+    {
+        var policy = new StatefulSetPersistentVolumeClaimRetentionPolicy { WhenScaled = whenScaled, WhenDeleted = "Delete" };
+        var set = Set(1) with { Spec = Set(1).Spec! with { PersistentVolumeClaimRetentionPolicy = policy } };
+        var earlier = new OwnerReference { ApiVersion = "v1", Kind = "Pod", Name = "db-0", Uid = "earlier" };
+        var claim = new PersistentVolumeClaim { Metadata = new() { OwnerReferences = [earlier] } };
+        Assert.Equal(isStale, ClaimRetention.IsStale(set, Member(0), claim));
+        Assert.Null(ClaimRetention.Correct(set, Member(0), claim));
+    }
+
+    [Fact]
     public void PodsAndClaimsCarryTheirNumber()
     {
         var pod = StatefulPods.Create(Set(3), Template("v1"), "r1", 2);
         Assert.Equal(("db-2", "db-2", "db"), (pod.Metadata!.Name, pod.Spec!.Hostname, pod.Spec.Subdomain));
         Assert.Equal("data-db-2", Assert.Single(pod.Spec.Volumes!).PersistentVolumeClaim!.ClaimName);
-        Assert.Equal("data-db-2", Assert.Single(StatefulPods.ClaimsFor(Set(3), 2)).Metadata!.Name);
+        Assert.Equal("data-db-2", Assert.Single(StatefulPods.ClaimsFor(Set(3), pod)).Metadata!.Name);
     }
 }

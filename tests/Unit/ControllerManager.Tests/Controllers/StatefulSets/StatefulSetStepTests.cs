@@ -18,7 +18,7 @@ public sealed class StatefulSetStepTests
         var failed = Member(1, "r2", ready: false, phase: "Failed");
         Assert.Equal("-db-1", Plan(Ordered, Member(0), failed, Member(2)));
         Assert.Equal("", Plan(Ordered, Member(0), failed.Deleting(), Member(2)));
-        Assert.Equal("-db-1", Plan(Parallel, Member(0), failed, Member(2)));
+        Assert.Equal("-db-1", Plan(Parallel, Member(0), failed, Member(2, "r2")));
     }
 
     [Fact]
@@ -69,6 +69,38 @@ public sealed class StatefulSetStepTests
             status.UpdatedReplicas, status.CollisionCount));
     }
 
+    [Theory]
+    [InlineData(2, "+0:r1")]
+    [InlineData(0, "+0:r2")]
+    public void WithoutAPartitionALostPodKeepsItsRevisionUntilTheUpdateReachesIt(int currentReplicas, string expected)
+    {
+        var set = Set(Ordered) with { Status = new() { CurrentReplicas = currentReplicas } };
+        Assert.Equal(expected, PlanText.Text(StatefulSetPlan.For(set, [Member(1), Member(2, "r2", ready: false)], "r1", "r2", Now)));
+    }
+
+    [Fact]
+    public void AParallelUpdateWaitsNeitherForLowerNorForSurplusPods()
+    {
+        Assert.Equal("+0:r2 -db-2", Plan(Parallel, Member(1), Member(2)));
+        Assert.Equal("-db-2", Plan(Parallel, Member(0), Member(1), Member(2), Member(3).Deleting()));
+        Assert.Equal("+2:r2 -db-3", Plan(Parallel, Member(0), Member(1), Member(3)));
+    }
+
+    [Fact]
+    public void TheStatusCountsAFailedPod()
+    {
+        var status = Status(Member(0), Member(1, phase: "Failed"));
+        Assert.Equal((2, 1, 2), (status.Replicas, status.ReadyReplicas, status.CurrentReplicas));
+    }
+
+    [Fact]
+    public void OnDeleteNeverChangesTheCurrentRevision()
+    {
+        var set = Set(new() { Replicas = 1, UpdateStrategy = new() { Type = "OnDelete" } });
+        var status = StatefulSetPlan.Status(set, [Member(0, "r2")], "r1", "r2", Now);
+        Assert.Equal(("r1", 0, 1), (status.CurrentRevision, status.CurrentReplicas, status.UpdatedReplicas));
+    }
+
     private static StatefulSet Set(StatefulSetSpec spec) =>
         new() { Metadata = new() { Namespace = "default", Name = "db" }, Spec = spec, Status = new() { CollisionCount = 7 } };
 
@@ -78,9 +110,6 @@ public sealed class StatefulSetStepTests
     private static StatefulSetStatus Status(params Pod[] pods) =>
         StatefulSetPlan.Status(Set(Ordered with { MinReadySeconds = 600 }), pods, "r1", "r2", Now);
 
-    private static string Plan(StatefulSetSpec spec, params Pod[] pods)
-    {
-        var plan = StatefulSetPlan.For(Set(spec), pods, "r1", "r2", Now);
-        return string.Join(' ', plan.Create.Select(c => $"+{c.Ordinal}:{c.Revision}").Concat(plan.Delete.Select(p => "-" + p.Name)));
-    }
+    private static string Plan(StatefulSetSpec spec, params Pod[] pods) =>
+        PlanText.Text(StatefulSetPlan.For(Set(spec), pods, "r1", "r2", Now));
 }

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControllerManager.Tests.World;
 using MiniKube.ControlPlane.ControllerManager;
-using MiniKube.ControlPlane.ControllerManager.Controllers;
 using MiniKube.ControlPlane.ControllerManager.Controllers.DaemonSets;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -9,24 +8,29 @@ using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using static MiniKube.ControllerManager.Tests.Scenario;
 
-namespace MiniKube.ControllerManager.Tests.Controllers;
+namespace MiniKube.ControllerManager.Tests.Controllers.DaemonSets;
 
 public sealed class FailedPodBackoffTests
 {
     [Fact]
-    public void Only_repeated_failures_of_the_same_owner_wait()
+    public void The_delay_of_a_node_doubles_up_to_15_minutes()
     {
-        var backoff = new FailedPodBackoff();
-        var (running, failed) = (Pod("db-0", true), Pod("db-1", false) with { Status = new() { Phase = "Failed" } });
+        var backoff = FailedPodBackoff.None;
+        var now = Now;
+        var delays = new List<double>();
+        for (var i = 0; i < 12; i++)
+        {
+            Assert.Empty(backoff.At(now));
+            backoff = backoff.After(["a"], now);
+            var delay = Assert.Single(backoff.At(now)).Value;
+            delays.Add(delay.TotalSeconds);
+            now += delay;
+        }
 
-        Assert.Equal([0, 1, 3, 7, 15, 31, 47], Enumerable.Range(0, 60).Where(second => Deletes("db", second)));
-        var (delete, retryAt) = backoff.Admit("db", [running, failed], Now.AddSeconds(60));
-        Assert.Same(running, Assert.Single(delete));
-        Assert.Equal(Now.AddSeconds(63), retryAt);
-        Assert.True(Deletes("other", 60));
-        Assert.Equal([200, 201, 203], Enumerable.Range(200, 5).Where(second => Deletes("db", second)));
-
-        bool Deletes(string owner, int second) => backoff.Admit(owner, [failed], Now.AddSeconds(second)).Delete.Count > 0;
+        Assert.Equal([1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 900, 900], delays);
+        Assert.Equal(1, backoff.After(["b"], now).At(now)["b"].TotalSeconds);
+        Assert.Equal(900, backoff.After(["a"], now.AddMinutes(15)).At(now.AddMinutes(15))["a"].TotalSeconds);
+        Assert.Equal(1, backoff.After(["a"], now.AddMinutes(16)).At(now.AddMinutes(16))["a"].TotalSeconds);
     }
 
     [Fact]
@@ -42,6 +46,7 @@ public sealed class FailedPodBackoffTests
             Metadata = new() { Namespace = "default", Name = "agent" },
             Spec = new() { Selector = new() { MatchLabels = App }, Template = Template("v1") },
         });
+        await world.UntilCachedAsync<DaemonSet>(s => s.Status?.ObservedGeneration == 1);
         var failed = await FailAsync(await PodOnAsync("a"));
         failed = await FailAsync(await PodOnAsync("a", other: failed));
 
