@@ -87,6 +87,11 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
         lock (_gate) _sandboxes[^1].State = Cri.PodSandboxState.SandboxNotready;
     }
 
+    public bool HasCall(string call)
+    {
+        lock (_gate) return Calls.Contains(call);
+    }
+
     public int Created(string name)
     {
         lock (_gate) return _containers.Count(c => c.Status.Metadata.Name == name);

@@ -39,16 +39,20 @@ internal sealed class TestTime : TimeProvider
 
     private sealed class TestTimer(TestTime time, Action fire) : ITimer
     {
+        private TimeSpan _period;
+
         public DateTimeOffset Due { get; private set; } = DateTimeOffset.MaxValue;
 
         public void Fire()
         {
-            Due = DateTimeOffset.MaxValue;
+            if (_period <= TimeSpan.Zero) Due = DateTimeOffset.MaxValue;
+            while (Due <= time.Now) Due += _period;
             fire();
         }
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
+            _period = period;
             Due = dueTime == Timeout.InfiniteTimeSpan ? DateTimeOffset.MaxValue : time.Now + dueTime;
             return true;
         }

@@ -230,7 +230,8 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
             ResolvConf = ResolvConf,
         };
         var probes = new ProbeResults();
-        var hooks = new HookRunner(new Probers(new HttpProber(), new TcpProber(), new ExecProber(Runtime), new GrpcProber(Time)), Time);
+        var probers = new Probers(new HttpProber(), new TcpProber(), new ExecProber(Runtime), new GrpcProber(Time));
+        var hooks = new HookRunner(probers, this, Time);
         var (ids, links) = (new RuntimeIdIndex(), new ContainerLogLinks(Runtime, paths, NullLogger.Instance));
         var plugin = TestVolumes.Projected(paths, new ProjectedSources(this, Tokens), Time);
         var starts = new StartQueue(2, Time);

@@ -20,15 +20,19 @@ public static class PodPhases
             else if (status.LastState?.Terminated is not null) stopped++;
             else waiting++;
         }
-        if ((pod.Spec?.InitContainers ?? []).Zip(init).Any(c => HasFailedForGood(pod, c.First, c.Second))) return PodPhase.Failed;
+        if (Pairs(pod.Spec?.InitContainers, init).Any(c => HasFailedForGood(pod, c.Spec, c.Status))) return PodPhase.Failed;
         if (terminated)
             return waiting == 0 && failedInit == 0 && stopped == succeeded && stopped > 0 ? PodPhase.Succeeded : PodPhase.Failed;
         if (pendingInit > 0 || waiting > 0) return PodPhase.Pending;
         if (running > 0) return PodPhase.Running;
         if (stopped == 0) return PodPhase.Pending;
-        if ((pod.Spec?.Containers ?? []).Zip(main).Any(c => RunsAgain(pod, c.First, c.Second))) return PodPhase.Running;
+        if (Pairs(pod.Spec?.Containers, main).Any(c => RunsAgain(pod, c.Spec, c.Status))) return PodPhase.Running;
         return stopped == succeeded ? PodPhase.Succeeded : PodPhase.Failed;
     }
+
+    private static IEnumerable<(Container Spec, ContainerStatus Status)> Pairs(IReadOnlyList<Container>? containers,
+        IReadOnlyList<ContainerStatus> statuses) =>
+        (containers ?? []).Join(statuses, c => c.Name, s => s.Name, (container, status) => (container, status));
 
     private static bool HasFailedForGood(Pod pod, Container container, ContainerStatus status) =>
         status.State?.Terminated is { ExitCode: not 0 } && !RunsAgain(pod, container, status);

@@ -29,7 +29,8 @@ public static class PodResources
         if (pod.Spec is not { } spec) return None;
         var sum = Sum(spec, c => Combine(RequestsOf(pod, c), defaults, static (requested, _) => requested));
         var requests = Replace(sum, spec.Resources?.Requests);
-        if (MayBeResized(pod)) requests = Combine(requests, Replace(sum, Reported(pod.Status!.Resources?.Requests, None)), Max);
+        if (MayBeResized(pod))
+            requests = Combine(requests, Replace(sum, ReportedOfPod(pod.Status!.Resources?.Requests, spec.Resources?.Requests)), Max);
         return Combine(requests, withOverhead ? Valid(spec.Overhead) : None, static (a, b) => a + b);
     }
 
@@ -51,7 +52,7 @@ public static class PodResources
         var wanted = OfPod(Sum(spec, LimitsOf), spec, withOverhead: true);
         if (!MayBeResized(pod)) return wanted;
         var ofContainers = Sum(spec, c => Combine(LimitsOf(c), Reported(StatusOf(pod, c)?.Resources?.Limits, None), Max));
-        var applied = new ResourceRequirements { Limits = Reported(pod.Status!.Resources?.Limits, None) };
+        var applied = new ResourceRequirements { Limits = ReportedOfPod(pod.Status!.Resources?.Limits, spec.Resources?.Limits) };
         return Combine(wanted, OfPod(ofContainers, spec with { Resources = applied }, withOverhead: true), Max);
     }
 
@@ -87,6 +88,10 @@ public static class PodResources
     private static ResourceList Reported(ResourceList? reported, ResourceList requested) => reported is null ? None
         : reported.Where(r => (r.Key is "cpu" or "memory" || requested.ContainsKey(r.Key))
             && Quantity.TryParse(r.Value.Text, out var amount) && amount.Sign >= 0).ToDictionary(StringComparer.Ordinal);
+
+    /// <summary>A node also reports the sums of the containers, which include the overhead. Only pod-level resources count.</summary>
+    private static ResourceList ReportedOfPod(ResourceList? reported, ResourceList? ofPod) =>
+        ofPod is null ? None : Reported(reported, None).Where(r => ofPod.ContainsKey(r.Key)).ToDictionary(StringComparer.Ordinal);
 
     private static ResourceList Sum(PodSpec spec, Func<Container, ResourceList> amountsOf) => PodDemand.Total(
         (spec.Containers ?? []).Select(amountsOf), (spec.InitContainers ?? []).Select(c => (amountsOf(c), c.IsSidecar())), None,

@@ -26,8 +26,9 @@ public readonly record struct PodVerdict(bool Status, string? Reason = null, str
     {
         if (phase == PodPhase.Succeeded) return new(false, "PodCompleted");
         if (phase == PodPhase.Failed) return new(false, "PodFailed");
-        var sidecars = (pod.Spec?.InitContainers ?? []).Where(PodResources.IsSidecar).Select(c => c.Name).ToHashSet();
-        var unready = main.Concat(init.Where(s => sidecars.Contains(s.Name))).Where(s => !s.Ready).Select(s => s.Name).ToArray();
+        var ready = init.Concat(main).Where(s => s.Ready).Select(s => s.Name).ToHashSet();
+        var sidecars = (pod.Spec?.InitContainers ?? []).Where(PodResources.IsSidecar);
+        var unready = sidecars.Concat(pod.Spec?.Containers ?? []).Select(c => c.Name).Where(name => !ready.Contains(name)).ToArray();
         return unready.Length == 0
             ? new(true)
             : new(false, "ContainersNotReady", $"containers with unready status: [{string.Join(' ', unready)}]");

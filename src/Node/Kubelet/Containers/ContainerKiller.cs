@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Tracing;
@@ -13,7 +14,8 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
     /// <summary>Ends one container. The hook's time counts against the grace, of which two seconds always remain.</summary>
     /// <param name="spec">Null when the pod has no such container any more.</param>
     public Task KillAsync(Pod pod, Container? spec, string id, string message, long graceSeconds,
-        CancellationToken cancellationToken) => KillAsync(pod, spec, id, message, graceSeconds, Task.CompletedTask, cancellationToken);
+        CancellationToken cancellationToken) =>
+        KillAsync(pod, spec, id, message, graceSeconds, Task.CompletedTask, [], cancellationToken);
 
     /// <summary>Kills the container if the runtime fails twice to ask it to stop. An image can cause that with an invalid stop signal.
     /// </summary>
@@ -34,12 +36,18 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
     }
 
     /// <summary>Stops all containers of a pod: regular containers in parallel, then sidecars in reverse order.</summary>
-    public async Task KillContainersAsync(Pod pod, PodRuntimeState state, long graceSeconds, CancellationToken cancellationToken)
+    public Task KillContainersAsync(Pod pod, PodRuntimeState state, long graceSeconds, CancellationToken cancellationToken) =>
+        KillContainersAsync(pod, state, graceSeconds, [], cancellationToken);
+
+    /// <param name="finishedHooks">Collects the IDs of the containers whose preStop hook has returned, so that a second attempt does not
+    /// repeat it.</param>
+    internal async Task KillContainersAsync(Pod pod, PodRuntimeState state, long graceSeconds, ConcurrentBag<string> finishedHooks,
+        CancellationToken cancellationToken)
     {
         var sidecars = (pod.Spec?.InitContainers ?? []).Where(PodResources.IsSidecar).Select(c => c.Name).ToArray();
         var running = state.Containers.Where(c => c.Phase is ContainerPhase.Running or ContainerPhase.Unknown).ToArray();
         Task KillAfterAsync(Task others, ContainerRecord record) => KillAsync(pod, pod.Spec.FindContainer(record.Name), record.Id,
-            $"Stopping container {record.Name}", graceSeconds, others, cancellationToken);
+            $"Stopping container {record.Name}", graceSeconds, others, finishedHooks, cancellationToken);
         List<Task> stopping = [.. running.Where(c => !sidecars.Contains(c.Name)).Select(c => KillAfterAsync(Task.CompletedTask, c))];
         foreach (var record in sidecars.Reverse().SelectMany(name => running.Where(c => c.Name == name)))
             stopping.Add(KillAfterAsync(Task.WhenAll(stopping), record));
@@ -49,7 +57,7 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
     /// <param name="others">Completes when the containers that must stop first have stopped. The hook does not wait for it, and the
     /// signal only within the grace period: each sidecar would otherwise extend the life of a pod that quotas no longer count.</param>
     private async Task KillAsync(Pod pod, Container? spec, string id, string message, long graceSeconds, Task others,
-        CancellationToken cancellationToken)
+        ConcurrentBag<string> finishedHooks, CancellationToken cancellationToken)
     {
         using var step = TraceStep.Current
             ?.Begin("stop", $"Signals the container {spec?.Name}, and waits up to {graceSeconds}s for its end.")
@@ -57,9 +65,10 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
         events.Event(spec is null ? pod : pod.Part(spec.Name), "Normal", "Killing", message);
         var (started, grace) = (time.GetTimestamp(), TimeArithmetic.WaitOfSeconds(graceSeconds));
         var remaining = grace;
-        if (spec?.Lifecycle?.PreStop is { } hook && graceSeconds > 0)
+        if (spec?.Lifecycle?.PreStop is { } hook && graceSeconds > 0 && !finishedHooks.Contains(id))
         {
             await RunPreStopAsync(pod, spec, id, hook, grace, cancellationToken);
+            finishedHooks.Add(id);
             remaining = grace - time.GetElapsedTime(started);
         }
         if (remaining > TimeSpan.Zero && !others.IsCompleted)
@@ -70,7 +79,7 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
             if (others.IsFaulted) await others;
             remaining = grace - time.GetElapsedTime(started);
         }
-        var least = TimeArithmetic.WaitOfSeconds(Math.Min(PodTarget.MinimumGrace, graceSeconds));
+        var least = TimeArithmetic.WaitOfSeconds(PodTarget.MinimumGrace);
         await StopAsync(id, remaining > least ? remaining : least, cancellationToken);
     }
 

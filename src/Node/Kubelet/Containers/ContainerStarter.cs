@@ -81,7 +81,7 @@ public sealed class ContainerStarter(
             var id = await runtime.CreateContainerAsync(pod, context.SandboxId, config, context.Sandbox, cancellationToken);
             foreach (var guard in guards) await guard.PreStartContainerAsync(pod, container.Name, id, cancellationToken);
             ids.Add(id, pod.Uid);
-            events.Event(pod.Part(container.Name), "Normal", "Created", $"Created container: {container.Name}");
+            events.Event(pod.Part(container.Name), "Normal", "Created", "Container created");
             return id;
         }
         catch (Exception e) when (e is RuntimeException or IOException or VolumeException)
@@ -96,12 +96,12 @@ public sealed class ContainerStarter(
         try
         {
             await runtime.StartContainerAsync(pod, id, cancellationToken);
-            events.Event(pod.Part(container.Name), "Normal", "Started", $"Started container {container.Name}");
+            events.Event(pod.Part(container.Name), "Normal", "Started", "Container started");
         }
         catch (RuntimeException e)
         {
             postStart.Abandon(id);
-            throw Failed(pod, container, "RunContainerError", e.Detail);
+            throw Failed(pod, container, "RunContainerError", e.Detail, id);
         }
     }
 
@@ -115,11 +115,13 @@ public sealed class ContainerStarter(
         return (hasSecrets && isExpanded) || container.Env?.Any(v => v.ValueFrom?.FileKeyRef is not null) == true;
     }
 
-    private StartException Failed(Pod pod, Container container, string reason, string problem)
+    /// <param name="id">Is replaced in the event by the container's name, so that repeated failures are counted together.</param>
+    private StartException Failed(Pod pod, Container container, string reason, string problem, string? id = null)
     {
         if (MayQuoteSecret(container, reason))
             TraceStep.Current?.Fail($"{reason}; the message could quote a Secret, so it is only in the Events of the pod");
-        events.Event(pod.Part(container.Name), "Warning", "Failed", $"Error: {problem}");
+        var message = id is null ? problem : problem.Replace(id, container.Name, StringComparison.Ordinal);
+        events.Event(pod.Part(container.Name), "Warning", "Failed", $"Error: {message}");
         return new StartException(reason, problem);
     }
 }

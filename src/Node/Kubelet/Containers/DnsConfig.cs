@@ -33,11 +33,34 @@ public static class DnsConfig
 
     private const int MaxSearches = 32, MaxDomainLength = 253, MaxSearchLineLength = 2048;
 
-    public static ResolverConfig For(Pod pod, IReadOnlyList<string> clusterDns, string clusterDomain, ResolverConfig node)
+    public static ResolverConfig For(Pod pod, IReadOnlyList<string> clusterDns, string clusterDomain, ResolverConfig node) =>
+        Limit(Unlimited(pod, clusterDns, clusterDomain, node));
+
+    /// <summary>The events for a pod whose resolver is not the one that it asks for.</summary>
+    internal static IEnumerable<(string Reason, string Message)> Warnings(Pod pod, SandboxDefaults defaults)
+    {
+        if (PolicyOf(pod) is not ("None" or "Default") && defaults.ClusterDns.Count == 0)
+            yield return ("MissingClusterDNS", $"pod: \"{pod.Name}_{pod.Namespace}({pod.Uid})\". kubelet does not have ClusterDNS IP "
+                + "configured and cannot create Pod using \"ClusterFirst\" policy. Falling back to \"Default\" policy.");
+        var wanted = Unlimited(pod, defaults.ClusterDns, defaults.ClusterDomain, defaults.NodeResolver);
+        var applied = Limit(wanted);
+        if (applied.Servers.Count < wanted.Servers.Count)
+            yield return ("DNSConfigForming", "Nameserver limits were exceeded, some nameservers have been omitted, "
+                + $"the applied nameserver line is: {string.Join(' ', applied.Servers)}");
+        if (applied.Searches.Count < wanted.Searches.Count)
+            yield return ("DNSConfigForming", "Search Line limits were exceeded, some search paths have been omitted, "
+                + $"the applied search line is: {string.Join(' ', applied.Searches)}");
+    }
+
+    private static string PolicyOf(Pod pod)
     {
         var policy = pod.Spec?.DnsPolicy is { Length: > 0 } p ? p : "ClusterFirst";
-        if (policy == "ClusterFirst" && pod.Spec?.HostNetwork == true) policy = "Default";
-        var config = policy switch
+        return policy == "ClusterFirst" && pod.Spec?.HostNetwork == true ? "Default" : policy;
+    }
+
+    private static ResolverConfig Unlimited(Pod pod, IReadOnlyList<string> clusterDns, string clusterDomain, ResolverConfig node)
+    {
+        var config = PolicyOf(pod) switch
         {
             "None" => ResolverConfig.Empty,
             "Default" => node,
@@ -54,16 +77,16 @@ public static class DnsConfig
 
     private static ResolverConfig Merge(ResolverConfig config, PodDNSConfig? extra)
     {
-        if (extra is null) return Limit(config);
+        if (extra is null) return config;
         var options = config.Options.ToList();
         foreach (var option in extra.Options ?? [])
         {
             options.RemoveAll(o => o == option.Name || o.StartsWith(option.Name + ":", StringComparison.Ordinal));
             options.Add(string.IsNullOrEmpty(option.Value) ? option.Name ?? "" : $"{option.Name}:{option.Value}");
         }
-        return Limit(new ResolverConfig(
+        return new ResolverConfig(
             [.. config.Servers.Concat(extra.Nameservers ?? []).Distinct()], [.. config.Searches.Concat(extra.Searches ?? []).Distinct()],
-            options));
+            options);
     }
 
     private static ResolverConfig Limit(ResolverConfig config)

@@ -1,11 +1,14 @@
-using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Client.Events;
 using MiniKube.Node.Kubelet.Probes;
 
 namespace MiniKube.Node.Kubelet.Containers;
 
 /// <summary>Runs lifecycle hooks.</summary>
-public sealed class HookRunner(Probers probers, TimeProvider time)
+public sealed class HookRunner(Probers probers, IEventRecorder events, TimeProvider time)
 {
+    private const string UserAgent = "kube-lifecycle/1.36";
+
     /// <returns>
     /// Null when the hook went well, else what went wrong, whatever that was: a hook never keeps its container from ending.
     /// </returns>
@@ -24,21 +27,48 @@ public sealed class HookRunner(Probers probers, TimeProvider time)
 
     private async Task<string?> RunAsync(ProbeTarget target, LifecycleHandler hook, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (hook.Exec is { } exec)
-        {
-            var outcome = await probers.Exec.RunAsync(target.Pod, target.ContainerId, exec.Command ?? [], timeout, cancellationToken);
-            return outcome.Verdict == ProbeVerdict.Success
-                ? null
-                : $"command '{string.Join(' ', exec.Command ?? [])}' failed: {outcome.Output}";
-        }
-        if (hook.HttpGet is { } http) return Failure(await probers.Http.SendAsync(target, http, timeout, cancellationToken));
-        if (hook.TcpSocket is { } tcp) return Failure(await TcpProber.ConnectAsync(target, tcp, timeout, cancellationToken));
-        if (hook.Sleep is { } sleep)
-            await Task.Delay(TimeArithmetic.WaitOfSeconds(Math.Min(sleep.Seconds, (long)timeout.TotalSeconds)), time, cancellationToken);
+        if (hook.Exec is { } exec) return await ExecAsync(target, exec.Command ?? [], timeout, cancellationToken);
+        if (hook.HttpGet is { } http) return await GetAsync(target, http, timeout, cancellationToken);
+        if (hook.Sleep is not { } sleep) return "Cannot run handler: invalid handler: tcpSocket is not supported in a lifecycle hook";
+        await Task.Delay(TimeArithmetic.WaitOfSeconds(Math.Min(sleep.Seconds, (long)timeout.TotalSeconds)), time, cancellationToken);
         return null;
     }
 
-    // An HTTP hook only has to be delivered. Its status does not matter.
-    private static string? Failure(ProbeOutcome outcome) =>
-        outcome.Verdict == ProbeVerdict.Success || outcome.IsErrorStatus ? null : outcome.Output;
+    private async Task<string?> ExecAsync(ProbeTarget target, IReadOnlyList<string> command, TimeSpan timeout,
+        CancellationToken cancellationToken)
+    {
+        var outcome = await probers.Exec.RunAsync(target.Pod, target.ContainerId, command, timeout, cancellationToken);
+        if (outcome.Verdict == ProbeVerdict.Success) return null;
+        var (error, output) = outcome.ExitError is { } exit ? (exit, outcome.Output) : (outcome.Output, "");
+        return $"Exec lifecycle hook ([{string.Join(' ', command)}]) {Where(target)} failed - "
+            + $"error: {error}, message: {GoText.Quote(output)}";
+    }
+
+    private async Task<string?> GetAsync(ProbeTarget target, HTTPGetAction action, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var began = time.GetTimestamp();
+        var outcome = await probers.Http.SendAsync(target, action, UserAgent, timeout, cancellationToken);
+        if (IsDelivered(outcome)) return null;
+        var left = timeout - time.GetElapsedTime(began);
+        if (outcome.IsPlainHttp && left > TimeSpan.Zero && await TryWithoutTlsAsync(target, action, left, cancellationToken)) return null;
+        return $"HTTP lifecycle hook ({action.Path}) {Where(target)} failed - error: {outcome.Output}";
+    }
+
+    private async Task<bool> TryWithoutTlsAsync(ProbeTarget target, HTTPGetAction action, TimeSpan timeout,
+        CancellationToken cancellationToken)
+    {
+        var headers = action.HttpHeaders?.Where(h => !h.Name.Equals("Authorization", StringComparison.OrdinalIgnoreCase)).ToArray();
+        var plain = action with { Scheme = "HTTP", HttpHeaders = headers };
+        if (!IsDelivered(await probers.Http.SendAsync(target, plain, UserAgent, timeout, cancellationToken))) return false;
+        var server = ProbeRequests.Authority(ProbeRequests.Url(plain, target.PodAddress, target.Port(plain.Port)!.Value));
+        events.Event(target.Pod, "Warning", "LifecycleHTTPFallback",
+            $"request to HTTPS lifecycle hook {server} got HTTP response, retry with HTTP succeeded");
+        return true;
+    }
+
+    // The status of the response does not matter.
+    private static bool IsDelivered(ProbeOutcome outcome) => outcome.Verdict == ProbeVerdict.Success || outcome.HasResponse;
+
+    private static string Where(ProbeTarget target) =>
+        $"for Container \"{target.Container.Name}\" in Pod \"{target.Pod.Name}_{target.Pod.Namespace}({target.Pod.Uid})\"";
 }

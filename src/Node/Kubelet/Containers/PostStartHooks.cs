@@ -8,11 +8,6 @@ namespace MiniKube.Node.Kubelet.Containers;
 /// <summary>Runs postStart hooks. A container does not count as started until its hook has returned.</summary>
 public sealed class PostStartHooks(HookRunner hooks, ProbeResults probes, ContainerKiller killer, IEventRecorder events)
 {
-    /// <summary>The longest grace period after a failed hook, because the pod's other containers wait meanwhile.</summary>
-    private const long MaxGraceSeconds = 30;
-
-    private static readonly TimeSpan HookTimeout = TimeSpan.FromMinutes(10);
-
     /// <summary>Call before the container is started.</summary>
     public void Expect(Container container, string id)
     {
@@ -28,7 +23,7 @@ public sealed class PostStartHooks(HookRunner hooks, ProbeResults probes, Contai
     {
         if (container.Lifecycle?.PostStart is not { } hook) return;
         var (pod, address) = (context.Pod, context.PodAddresses is [var first, ..] ? first : "");
-        var problem = await hooks.RunAsync(pod, container, id, hook, address, HookTimeout, cancellationToken);
+        var problem = await hooks.RunAsync(pod, container, id, hook, address, TimeArithmetic.LongestWait, cancellationToken);
         if (problem is null)
         {
             probes.SetStarting(id, false);
@@ -40,13 +35,13 @@ public sealed class PostStartHooks(HookRunner hooks, ProbeResults probes, Contai
         {
             // The preStop hook needs the address, which the status may not have yet.
             await killer.KillAsync(pod with { Status = new() { PodIP = address } }, container, id, "FailedPostStartHook",
-                Math.Min(pod.SpecGracePeriodSeconds, MaxGraceSeconds), cancellationToken);
+                pod.SpecGracePeriodSeconds, cancellationToken);
         }
         finally
         {
             probes.SetStarting(id, false);
         }
 
-        throw new StartException("PostStartHookError", $"PostStartHook failed: {problem}");
+        throw new StartException("PostStartHookError", problem);
     }
 }

@@ -21,9 +21,11 @@ public sealed record SandboxDefaults(
 public static class SandboxConfig
 {
     private const int MaxMetadata = 16 * 1024;
+    private const int MaxHostnameLength = 64;
 
     /// <param name="users">The user namespace of the pod, if it has one.</param>
-    /// <exception cref="ContainerConfigException">The user namespace is missing, or a bandwidth annotation is invalid.</exception>
+    /// <exception cref="ContainerConfigException">The user namespace is missing, the host name is too long, or a bandwidth annotation is
+    /// invalid.</exception>
     public static Cri.PodSandboxConfig Build(Pod pod, uint attempt, SandboxDefaults defaults, Cri.UserNamespace? users = null)
     {
         var spec = pod.Spec!;
@@ -32,7 +34,7 @@ public static class SandboxConfig
         {
             Metadata = new Cri.PodSandboxMetadata { Name = pod.Name, Namespace = pod.Namespace, Uid = pod.Uid, Attempt = attempt },
             // On the node's network a pod shares the node's UTS namespace, whose name is not to be set.
-            Hostname = hostNetwork ? "" : PodHostname.For(pod, defaults.ClusterDomain),
+            Hostname = hostNetwork ? "" : Hostname(pod, defaults.ClusterDomain),
             LogDirectory = LogDirectory(defaults.LogRoot, pod),
             DnsConfig = Dns(DnsConfig.For(pod, defaults.ClusterDns, defaults.ClusterDomain, defaults.NodeResolver)),
             Linux = Linux(pod, defaults, users),
@@ -45,6 +47,14 @@ public static class SandboxConfig
         config.Annotations[RuntimeLabels.ConfigSource] = pod.Annotations.GetValueOrDefault(RuntimeLabels.ConfigSource, "api");
         if (!hostNetwork) config.PortMappings.AddRange(Ports(spec));
         return config;
+    }
+
+    private static string Hostname(Pod pod, string clusterDomain)
+    {
+        var name = PodHostname.For(pod, clusterDomain);
+        if (name.Length <= MaxHostnameLength) return name;
+        throw new ContainerConfigException($"failed to construct FQDN from pod hostname and cluster domain, FQDN {name} is too long "
+            + $"({MaxHostnameLength} characters is the max, {name.Length} characters requested)");
     }
 
     /// <summary>What fits of a pod's labels or annotations. The runtime lists the sandboxes of all pods in one message of 16 MiB at most, and

@@ -32,6 +32,16 @@ public sealed partial record ImageName(string Registry, string Repository, strin
         return registry.Length + repository.Length < MaxNameLength && Grammar().IsMatch(name.ToString()) ? name : null;
     }
 
+    /// <summary>Explains, in the words of Kubernetes, why <see cref="Parse"/> has refused the text.</summary>
+    internal static string WhyInvalid(string text)
+    {
+        var repository = ImagePull.WithRegistry(text).Split('/', 2)[1].Split(':')[0];
+        if (repository.Any(char.IsUpper)) return $"invalid reference format: repository name ({repository}) must be lowercase";
+        return repository.Length > MaxNameLength
+            ? $"repository name must not be more than {MaxNameLength} characters"
+            : "invalid reference format";
+    }
+
     /// <summary>Whether no tag, or the tag latest, and no digest is named: then the default is to pull always.</summary>
     public bool IsLatest => Digest is null && Tag is null or "latest";
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Tracing;
 using MiniKube.Node.Kubelet.Model;
@@ -48,15 +47,14 @@ public sealed class ImagePuller(
         if (image is not null && policy != "Always" && await pulls.IsRecordedAsync(image, cancellationToken)
             && await access.AllowsAsync(pod, name, image.Id, () => ProofsAsync(pod, name, cancellationToken)))
         {
-            events.Event(subject, "Normal", "Pulled", $"Container image \"{text}\" already present on machine");
+            events.Event(subject, "Normal", "Pulled",
+                $"Container image \"{text}\" already present on machine and can be accessed by the pod");
             step?.Say($"Finds the image {text} on the node, so it need not be pulled.");
             return Present(name, image);
         }
         if (policy == "Never")
         {
-            var missing = image is null
-                ? $"Container image \"{text}\" is not present with pull policy of Never"
-                : $"Container image \"{text}\" was pulled with credentials that the pod does not have, and its pull policy is Never";
+            var missing = $"Container image \"{text}\" is not present with pull policy of Never";
             events.Event(subject, "Warning", "ErrImageNeverPull", missing);
             throw new StartException("ErrImageNeverPull", missing);
         }
@@ -65,7 +63,7 @@ public sealed class ImagePuller(
 
     private StartException Invalid(IKubeObject subject, string text)
     {
-        var message = $"Failed to apply default image tag \"{text}\": couldn't parse image name \"{text}\": invalid reference format";
+        var message = $"Failed to apply default image tag \"{text}\": couldn't parse image name \"{text}\": {ImageName.WhyInvalid(text)}";
         events.Event(subject, "Warning", "InspectFailed", message);
         return new StartException("InvalidImageName", message, TimeSpan.FromMinutes(1));
     }
@@ -112,10 +110,11 @@ public sealed class ImagePuller(
         }
         catch (RuntimeException e)
         {
-            events.Event(subject, "Warning", "Failed", $"Failed to pull image \"{text}\": {e.Message}");
-            _failures[key] = failure = new Failure(time.GetUtcNow(), e.Message);
+            failure = new Failure(time.GetUtcNow(), e.Code == "Unknown" ? e.Detail : e.Message);
+            events.Event(subject, "Warning", "Failed", $"Failed to pull image \"{text}\": {failure.Message}");
+            _failures[key] = failure;
             backOff.Next(key, failure.At);
-            throw new StartException("ErrImagePull", e.Message, backOff.Remaining(key, failure.At));
+            throw new StartException("ErrImagePull", failure.Message, backOff.Remaining(key, failure.At));
         }
     }
 
@@ -184,6 +183,7 @@ public sealed class ImagePuller(
         // A step of its own, because the pull can succeed despite its warnings.
         using var step = TraceStep.Current?.Begin("pull secrets", "Reads the pull secrets of the pod.", StepKind.Frame);
         var secrets = new List<Secret>();
+        var missing = new List<string>();
         var references = (pod.Spec?.ImagePullSecrets ?? []).DistinctBy(s => s.Name).ToList();
         if (MultiTenant && references.Count > PullSecrets.MaxSecrets)
             events.Event(pod, "Warning", "FailedToRetrieveImagePullSecret",
@@ -192,16 +192,19 @@ public sealed class ImagePuller(
         {
             try
             {
-                if (reference.Name is { Length: > 0 } name && await objects.SecretAsync(pod, name, cancellationToken) is { } secret)
-                    secrets.Add(secret);
-                else events.Event(pod, "Warning", "FailedToRetrieveImagePullSecret",
-                    $"Unable to retrieve some image pull secrets ({reference.Name}); attempting to pull the image may not succeed.");
+                if (reference.Name is not { Length: > 0 } name) continue;
+                if (await objects.SecretAsync(pod, name, cancellationToken) is { } secret) secrets.Add(secret);
+                else missing.Add(name);
             }
             catch (ObjectUnavailableException)
             {
                 // The pull may still succeed without it, and its failure says why.
             }
         }
+        if (missing.Count > 0)
+            events.Event(pod, "Warning", "FailedToRetrieveImagePullSecret",
+                $"Unable to retrieve some image pull secrets ({string.Join(", ", missing)}); "
+                + "attempting to pull the image may not succeed.");
         if (!MultiTenant) return secrets;
         var bytes = 0;
         var used = secrets.TakeWhile(secret => (bytes += PullSecrets.ContentOf(secret).Length) <= PullSecrets.MaxBytes).ToList();
@@ -216,9 +219,7 @@ public sealed class ImagePuller(
 
     private string Seconds(long since)
     {
-        var elapsed = time.GetElapsedTime(since);
-        return elapsed < TimeSpan.FromSeconds(1)
-            ? elapsed.TotalMilliseconds.ToString("0.###", CultureInfo.InvariantCulture) + "ms"
-            : elapsed.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture) + "s";
+        var milliseconds = (long)time.GetElapsedTime(since).TotalMilliseconds;
+        return milliseconds is > 0 and < 1000 ? $"{milliseconds}ms" : Duration.Text(TimeSpan.FromMilliseconds(milliseconds));
     }
 }

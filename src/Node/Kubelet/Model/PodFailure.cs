@@ -9,6 +9,9 @@ public sealed record PodFailure(string Reason, string Message)
     /// <summary>The reason when the node shuts down.</summary>
     public const string Terminated = "Terminated";
 
+    /// <summary>The reason when <c>activeDeadlineSeconds</c> have passed.</summary>
+    public const string DeadlineExceeded = "DeadlineExceeded";
+
     /// <summary>The longest grace period that the pod gets.</summary>
     public long MaxGraceSeconds { get; init; } = long.MaxValue;
 

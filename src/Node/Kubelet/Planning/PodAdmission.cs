@@ -23,22 +23,23 @@ public static class PodAdmission
     public static PodFailure? Check(Pod pod, IReadOnlyCollection<Pod> others, IReadOnlyDictionary<string, Quantity> allocatable,
         KubeNode? node, bool appArmor = false, IReadOnlyList<string>? unsafeSysctls = null)
     {
-        if (Unsupported(pod.Spec, appArmor) is { } unsupported) return unsupported;
         if (UnderPressure(pod, node) is { } pressure) return pressure;
-        // A rejection is final, and any user can fill a node while one of its static pods is being replaced.
-        if (StaticManifest.IsStatic(pod)) others = [.. others.Where(StaticManifest.IsStatic)];
-        if (node is not null && pod.Spec?.Selects(node) == false)
-            return Rejected("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector");
-        if (node is not null && (pod.Spec?.Tolerations).FirstUntolerated(node.Spec?.Taints, Taints.NoExecute) is not null)
-            return Rejected("TaintToleration", "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate");
         if (SysctlAllowlist.FindForbidden(pod.Spec, unsafeSysctls ?? []) is { } sysctl)
             return Rejected("SysctlForbidden", "forbidden sysctl: " + sysctl);
+        if (Unsupported(pod) is { } unsupported) return unsupported;
+        // A rejection is final, and any user can fill a node while one of its static pods is being replaced.
+        if (StaticManifest.IsStatic(pod)) others = [.. others.Where(StaticManifest.IsStatic)];
+        if (allocatable.TryGetValue("pods", out var most) && others.Count + 1 > Amount.Units(most))
+            return Rejected("OutOfpods", new Shortage("pods", 1, others.Count, Amount.Units(most)).ToString());
+        if (FindShortage(pod, others, allocatable, node) is { } shortage) return Rejected("OutOf" + shortage.Name, shortage.ToString());
+        if (node is not null && pod.Spec?.Selects(node) == false)
+            return Rejected("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector");
         if (HostPort.AnyConflict(HostPort.Of(pod), others.SelectMany(HostPort.Of)))
             return Rejected("NodePorts", "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports");
-        if (allocatable.TryGetValue("pods", out var most) && others.Count + 1 > Amount.Units(most))
-            return new PodFailure("OutOfpods", "Pod was rejected: " + new Shortage("pods", 1, others.Count, Amount.Units(most)));
-        return FindShortage(pod, others, allocatable, node) is { } shortage
-            ? new PodFailure("OutOf" + shortage.Name, "Pod was rejected: " + shortage)
+        if (!StaticManifest.IsStatic(pod) && (pod.Spec?.Tolerations).FirstUntolerated(node?.Spec?.Taints, Taints.NoExecute) is not null)
+            return Rejected("TaintToleration", "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate");
+        return !appArmor && NeedsAppArmor(pod.Spec)
+            ? Rejected("AppArmor", "Cannot enforce AppArmor: AppArmor is not enabled on the host")
             : null;
     }
 
@@ -49,7 +50,8 @@ public static class PodAdmission
     public static Shortage? FindShortage(Pod pod, IReadOnlyCollection<Pod> others, IReadOnlyDictionary<string, Quantity> allocatable,
         KubeNode? node)
     {
-        foreach (var (name, amount) in PodResources.Requests(pod.WithoutClaimed()).OrderBy(r => r.Key, StringComparer.Ordinal))
+        var requests = PodResources.Requests(pod.WithoutClaimed());
+        foreach (var (name, amount) in requests.OrderBy(r => Rank(r.Key)).ThenBy(r => r.Key, StringComparer.Ordinal))
         {
             var requested = Amount.Milli(amount);
             if (requested == 0 || Capacity(name, allocatable, node) is not { } capacity) continue;
@@ -59,6 +61,8 @@ public static class PodAdmission
 
         return null;
     }
+
+    private static int Rank(string resource) => resource switch { "cpu" => 0, "memory" => 1, "ephemeral-storage" => 2, _ => 3 };
 
     /// <summary>What the node has of a resource, in thousandths. Extended resources are what the Node object says. Null for one that it
     /// does not name, because that belongs to the cluster and not to a node.</summary>
@@ -70,14 +74,16 @@ public static class PodAdmission
     }
 
     /// <summary>What the node could only ignore.</summary>
-    private static PodFailure? Unsupported(PodSpec? spec, bool appArmor)
+    private static PodFailure? Unsupported(Pod pod)
     {
+        var spec = pod.Spec;
+        if (pod.Labels.GetValueOrDefault("kubernetes.io/os", "linux") != "linux")
+            return Rejected("PodOSSelectorNodeLabelDoesNotMatch",
+                "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label");
         if (spec?.Os?.Name is { Length: > 0 } and not "linux")
             return Rejected("PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS");
         if (spec?.SecurityContext?.SupplementalGroupsPolicy == "Strict")
             return Rejected("SupplementalGroupsPolicyNotSupported", "SupplementalGroupsPolicy=Strict is not supported in this node");
-        if (!appArmor && NeedsAppArmor(spec))
-            return Rejected("AppArmor", "Cannot enforce AppArmor: AppArmor is not enabled on the host");
         return null;
     }
 

@@ -32,7 +32,7 @@ public sealed record PodPlan
     /// <summary>Ephemeral containers to start now, whether or not the pod is initialized.</summary>
     public IReadOnlyList<Container> StartEphemeral { get; init; } = [];
 
-    public IEnumerable<Container> AllStarts => StartInit.Concat(StartEphemeral).Concat(Start);
+    public IEnumerable<Container> AllStarts => StartEphemeral.Concat(StartInit).Concat(Start);
 
     public bool IsNoOp => !KillPod && RestartAll is null && !CreateSandbox && Kill.Count == 0 && !AllStarts.Any();
 }

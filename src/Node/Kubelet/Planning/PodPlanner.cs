@@ -5,13 +5,16 @@ namespace MiniKube.Node.Kubelet.Planning;
 /// <summary>Compares a pod's spec with what runs. Pure: the same facts give the same plan.</summary>
 public static partial class PodPlanner
 {
+    // How the messages about a kill begin.
+    private const string RegularKind = "Container", InitKind = "Init container";
+
     public static PodPlan Plan(Pod pod, PodRuntimeState state, IContainerHealth health)
     {
         if (!SandboxUsable(pod, state)) return PlanNewSandbox(pod, state, state.Sandbox is { } sandbox ? sandbox.Attempt + 1 : 0);
         if (CauseToRestartAll(pod, state) is { } cause) return new PodPlan { RestartAll = cause };
         var plan = PlanInSandbox(pod, state, health);
         plan = plan with { Kill = [.. plan.Kill, .. KillsOfUnknown(plan, state)] };
-        if (plan.KillPod) return plan with { IsFinal = IsFinished(pod, state) };
+        if (plan.KillPod) return plan with { IsFinal = plan.IsFinal || IsFinished(pod, state) };
         return pod.IsBeingDeleted ? plan : plan with { StartEphemeral = NewEphemeralContainers(pod, state) };
     }
 
@@ -84,8 +87,11 @@ public static partial class PodPlanner
 
     // A container in an unknown state may still be running, and two instances would share its volumes and ports.
     private static IEnumerable<ContainerKill> KillsOfUnknown(PodPlan plan, PodRuntimeState state) =>
-        plan.AllStarts.Select(c => state.Current(c.Name)).OfType<ContainerRecord>().Where(r => r.Phase == ContainerPhase.Unknown)
-            .Select(r => new ContainerKill(r, $"Container {r.Name} is in an unknown state, will be restarted", KillReasons.Unknown));
+        from container in plan.AllStarts
+        let record = state.Current(container.Name)
+        where record is { Phase: ContainerPhase.Unknown }
+        let kind = plan.StartInit.Contains(container) ? InitKind : RegularKind
+        select new ContainerKill(record, $"{kind} is in \"unknown\" state, try killing it before restart", KillReasons.Unknown);
 
     // A container still listed as running in a dead sandbox is lost with it.
     private static ContainerRecord? AsEnded(Pod pod, Container container, ContainerRecord? record) => record is { IsRunning: true }
@@ -118,21 +124,23 @@ public static partial class PodPlanner
                 || reason is KillReasons.Changed or KillReasons.Resized || RestartRules.ShouldRestartAfterKill(pod, container));
             kill.Add(new ContainerKill(record, again ? RestartMessage(reason, message) : message!, reason, GraceOf(container, reason)));
             if (again) start.Add(container);
-            else kept++;
+            // Unlike Kubernetes, which would leave the pod without a sandbox, the rules of the container decide when it has exited.
+            else if (RestartRules.MayRestart(pod, container)) kept++;
         }
         return kept == 0 && start.Count == 0
-            ? new PodPlan { KillPod = true }
+            ? new PodPlan { KillPod = true, IsFinal = !pod.IsBeingDeleted }
             : new PodPlan { Kill = kill, Start = start, StartInit = init.Start };
     }
 
     private static (string? Reason, string? Message) WhyKill(Pod pod, Container container, ContainerRecord record, IContainerHealth health)
     {
+        var kind = container.IsSidecar() && pod.Spec!.Containers.All(c => c.Name != container.Name) ? InitKind : RegularKind;
         if (record.Hash != 0 && record.Hash != ContainerHash.Of(container))
-            return (KillReasons.Changed, $"Container {container.Name} definition changed");
+            return (KillReasons.Changed, $"{kind} {container.Name} definition changed");
         if (PodResize.NeedsRestart(pod, container, record))
             return (KillReasons.Resized, $"Container {container.Name} resize requires restart");
-        if (health.LivenessFailed(record.Id)) return (KillReasons.Liveness, $"Container {container.Name} failed liveness probe");
-        if (health.StartupFailed(record.Id)) return (KillReasons.Startup, $"Container {container.Name} failed startup probe");
+        if (health.LivenessFailed(record.Id)) return (KillReasons.Liveness, $"{kind} {container.Name} failed liveness probe");
+        if (health.StartupFailed(record.Id)) return (KillReasons.Startup, $"{kind} {container.Name} failed startup probe");
         if (record.IsReplaced) return (KillReasons.Interrupted, $"Stopping container {container.Name} was interrupted");
         return (null, null);
     }

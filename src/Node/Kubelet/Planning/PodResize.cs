@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Resources;
 
@@ -90,9 +88,20 @@ public static class PodResize
             {
                 Containers = [.. spec.Containers.Select(Reported)],
                 InitContainers = [.. (spec.InitContainers ?? []).Select(Reported)],
-                Resources = pod.Status?.Resources ?? spec.Resources,
+                Resources = ReportedOfPod(spec.Resources, pod.Status?.Resources),
             },
         });
+    }
+
+    /// <summary>The status also has the sums of the containers, which must not be taken for pod-level resources.</summary>
+    private static ResourceRequirements? ReportedOfPod(ResourceRequirements? wanted, ResourceRequirements? reported)
+    {
+        if (wanted is null || reported is null) return wanted;
+        return wanted with { Requests = Of(wanted.Requests, reported.Requests), Limits = Of(wanted.Limits, reported.Limits) };
+
+        static Dictionary<string, Quantity>? Of(IReadOnlyDictionary<string, Quantity>? named, IReadOnlyDictionary<string, Quantity>? had) =>
+            named?.Where(r => !Names.Contains(r.Key) || had?.ContainsKey(r.Key) == true)
+                .ToDictionary(r => r.Key, r => had?.GetValueOrDefault(r.Key, r.Value) ?? r.Value, StringComparer.Ordinal);
     }
 
     /// <param name="others">The other pods on the node that use resources.</param>
@@ -132,19 +141,6 @@ public static class PodResize
     public static bool AwaitsRestart(Pod pod, PodRuntimeState state) => (pod.Spec ?? new()).LongRunningContainers().Any(
         c => state.Latest(c.Name) is { IsRunning: false, Resources: { } actual } record
             && Changes(InheritedLimits.Effective(pod, c), actual).Any() && PodPlanner.ShouldStart(pod, c, record));
-
-    /// <summary>The pod's resources for an event, in the JSON format of Kubernetes plus those of the pod as a whole.</summary>
-    public static string Summary(Pod pod)
-    {
-        static JsonArray Of(IEnumerable<Container> containers) => new(
-            [.. containers.Select(c => new JsonObject { ["name"] = c.Name, ["resources"] = ApiJson.ToDocument(c.Resources ?? new()) })]);
-        var summary = new JsonObject();
-        if (pod.Spec?.Resources is { } resources) summary["resources"] = ApiJson.ToDocument(resources);
-        if (pod.Spec?.InitContainers is { Count: > 0 } init) summary["initContainers"] = Of(init);
-        summary["containers"] = Of(pod.Spec?.Containers ?? []);
-        summary["generation"] = pod.Metadata?.Generation ?? 0;
-        return summary.ToJsonString(ApiJson.Options);
-    }
 
     private static bool SameAmount(IReadOnlyDictionary<string, Quantity>? a, IReadOnlyDictionary<string, Quantity>? b, string name) =>
         Amount.Milli(a, name) == Amount.Milli(b, name);

@@ -20,14 +20,14 @@ public sealed record PodTarget(Pod Pod, bool Removed = false, PodFailure? Failur
 
     public bool IsEvictedAtOnce => Failure is { Reason: PodFailure.Evicted, IsSoft: false };
 
-    /// <summary>Seconds between the polite and the forced end.</summary>
+    /// <summary>Seconds for the preStop hook and the stop signal together. The signal always gets <see cref="MinimumGrace"/>.
+    /// </summary>
     public long GraceSeconds
     {
         get
         {
             var grace = Math.Min(Pod.GracePeriodSeconds, Failure?.MaxGraceSeconds ?? long.MaxValue);
-            if (IsEvictedAtOnce) return Math.Min(grace, MinimumGrace);
-            return Math.Clamp(grace, MinimumGrace, MaxGraceSeconds);
+            return IsEvictedAtOnce ? 1 : Math.Clamp(grace, 1, MaxGraceSeconds);
         }
     }
 

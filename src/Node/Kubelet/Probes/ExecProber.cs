@@ -1,4 +1,5 @@
 using System.Text;
+using MiniKube.Machinery.Api;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Runtime;
 
@@ -34,23 +35,18 @@ public sealed class ExecProber(IContainerCommands commands) : IProber
             var response = await commands.RunAsync(pod, containerId, command, timeout, cancellationToken);
             var output = Beginning(response.Stdout.Span) + Beginning(response.Stderr.Span);
             if (output.Length > MaxOutput) output = output[..MaxOutput];
-            return response.ExitCode == 0 ? ProbeOutcome.Success(output) : ProbeOutcome.Failure(output);
+            if (response.ExitCode == 0) return ProbeOutcome.Success(output);
+            var error = $"command '{string.Join(' ', command)}' exited with {response.ExitCode}: {Beginning(response.Stderr.Span)}";
+            return ProbeOutcome.Failure(output) with { ExitError = error };
         }
         catch (TimeoutException)
         {
-            return ProbeOutcome.Failure($"command timed out: \"{string.Join(' ', command)}\" timed out after {timeout.TotalSeconds:0}s");
-        }
-        catch (RuntimeException e)
-            when (e.Detail.Contains("timed out", StringComparison.OrdinalIgnoreCase)
-                || e.Detail.Contains("timeout", StringComparison.OrdinalIgnoreCase))
-        {
-            return ProbeOutcome.Failure($"command timed out: \"{string.Join(' ', command)}\" timed out after {timeout.TotalSeconds:0}s");
+            return ProbeOutcome.Failure(
+                $"command timed out: {GoText.Quote(string.Join(' ', command))} timed out after {Duration.Text(timeout)}");
         }
         catch (RuntimeException e)
         {
-            return e.Detail.Contains("executable file not found", StringComparison.Ordinal)
-                || e.Detail.Contains("no such file or directory", StringComparison.OrdinalIgnoreCase)
-                ? ProbeOutcome.Failure(e.Message) : ProbeOutcome.Unknown(e.Message);
+            return ProbeOutcome.Unknown(e.Message);
         }
     }
 

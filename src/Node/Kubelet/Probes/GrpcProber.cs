@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Grpc.Health.V1;
 using MiniKube.Machinery.Grpc.Client;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Probes;
 
@@ -39,11 +40,11 @@ public sealed class GrpcProber(TimeProvider time) : IProber
                     ProbeOutcome.Failure(
                         $"error: this server does not implement the grpc health protocol (grpc.health.v1.Health): {e.Status.Detail}"),
                 StatusCode.DeadlineExceeded =>
-                    ProbeOutcome.Failure($"timeout: health rpc did not complete within {timeout.TotalSeconds:0}s"),
-                StatusCode.Unavailable =>
-                    ProbeOutcome.Failure(
-                        $"timeout: failed to connect service \"{host}:{action.Port}\" within {timeout.TotalSeconds:0}s: {e.Status.Detail}"),
-                _ => ProbeOutcome.Failure($"error: health rpc probe failed: {e.Status.Detail}"),
+                    ProbeOutcome.Failure($"timeout: health rpc did not complete within {Duration.Text(timeout)}"),
+                StatusCode.Unavailable when e.Status.DebugException is not null =>
+                    ProbeOutcome.Failure($"timeout: failed to connect service \"{host}:{action.Port}\" within {Duration.Text(timeout)}: "
+                        + "context deadline exceeded"),
+                _ => ProbeOutcome.Failure($"error: health rpc probe failed: rpc error: code = {e.StatusCode} desc = {e.Status.Detail}"),
             };
         }
     }

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Node.Kubelet.Probes;
@@ -24,53 +25,56 @@ public sealed class HttpProber : IProber, IDisposable
     }.WithoutRetries().WithLimitedHandshakes());
 
     public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken) =>
-        SendAsync(target, probe.HttpGet!, timeout, cancellationToken);
+        SendAsync(target, probe.HttpGet!, "kube-probe/1.36", timeout, cancellationToken);
 
     /// <summary>Also serves lifecycle hooks.</summary>
-    public async Task<ProbeOutcome> SendAsync(ProbeTarget target, HTTPGetAction action, TimeSpan timeout,
+    public async Task<ProbeOutcome> SendAsync(ProbeTarget target, HTTPGetAction action, string userAgent, TimeSpan timeout,
         CancellationToken cancellationToken)
     {
-        if (target.Port(action.Port) is not { } port) return ProbeOutcome.Unknown($"couldn't find port: {action.Port}");
-        var url = Url(action, target.PodAddress, port);
+        if (target.Port(action.Port) is not { } port) return ProbeTarget.UnknownPort(action.Port);
+        var url = ProbeRequests.Url(action, target.PodAddress, port);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(timeout);
+        HttpResponseMessage? response = null;
         try
         {
-            using var response = await FollowAsync(target, action, url, limit.Token);
+            response = await FollowAsync(target, action, url, userAgent, limit.Token);
             var body = await ReadBodyAsync(response, limit.Token);
             var code = (int)response.StatusCode;
             return code switch
             {
                 >= 200 and < 300 => ProbeOutcome.Success(body),
                 >= 300 and < 400 => ProbeOutcome.Success(body) with { Warning = $"Probe terminated redirects, Response body: {body}" },
-                _ => ProbeOutcome.Failure($"HTTP probe failed with statuscode: {code}") with { IsErrorStatus = true },
+                _ => ProbeOutcome.Failure($"HTTP probe failed with statuscode: {code}") with { HasResponse = true },
             };
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
         {
-            return ProbeOutcome.Failure($"Get \"{url}\": context deadline exceeded (Client.Timeout exceeded while awaiting headers)");
+            cancellationToken.ThrowIfCancellationRequested();
+            return response is null ? WithoutResponse(e, url) : WithBrokenBody(e);
         }
-        catch (Exception e) when (e is HttpRequestException or IOException)
+        finally
         {
-            return ProbeOutcome.Failure($"Get \"{url}\": {Explain(e, url.Authority)}");
+            response?.Dispose();
         }
     }
 
     public void Dispose() => _client.Dispose();
 
-    private static ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         context.InitialRequestMessage.Options.TryGetValue(TargetKey, out var target);
-        return target!.ConnectAsync(context.DnsEndPoint, cancellationToken);
+        var connection = await target!.ConnectAsync(context.DnsEndPoint, cancellationToken);
+        return context.InitialRequestMessage.RequestUri?.Scheme == "https" ? new TlsConnection(connection) : connection;
     }
 
     /// <summary>The answer after all redirects; the first that leads to another host is the answer itself.</summary>
-    private async Task<HttpResponseMessage> FollowAsync(ProbeTarget target, HTTPGetAction action, Uri url,
+    private async Task<HttpResponseMessage> FollowAsync(ProbeTarget target, HTTPGetAction action, Uri url, string userAgent,
         CancellationToken cancellationToken)
     {
-        for (var redirects = 0; ; redirects++)
+        for (var redirects = 1; ; redirects++)
         {
-            using var request = Request(action, url);
+            using var request = ProbeRequests.Create(action, url, userAgent);
             request.Options.Set(TargetKey, target);
             var response = await _client.SendAsync(request, cancellationToken);
             if (Target(response, url) is not { } next || next.Host != url.Host) return response;
@@ -82,41 +86,7 @@ public sealed class HttpProber : IProber, IDisposable
 
     private static Uri? Target(HttpResponseMessage response, Uri url) =>
         (int)response.StatusCode is 301 or 302 or 303 or 307 or 308 && response.Headers.Location is { } location
-        && Uri.TryCreate(url, location, out var target) && target.Scheme is "http" or "https" ? target : null;
-
-    private static Uri Url(HTTPGetAction action, string address, int port)
-    {
-        var scheme = string.Equals(action.Scheme, "HTTPS", StringComparison.OrdinalIgnoreCase) ? "https" : "http";
-        var host = action.Host is { Length: > 0 } h ? h : address;
-        var path = action.Path is { Length: > 0 } p ? p.StartsWith('/') ? p : "/" + p : "/";
-        return new Uri($"{scheme}://{(host.Contains(':') ? $"[{host}]" : host)}:{port}{path}");
-    }
-
-    private static HttpRequestMessage Request(HTTPGetAction action, Uri url)
-    {
-        var request = new HttpRequestMessage(HttpMethod.Get, url);
-        foreach (var header in (action.HttpHeaders ?? []).Where(h => !h.Name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)))
-        {
-            // .NET would send a line break unchanged, and what follows it would be a second request.
-            if (header.Value?.Any(c => char.IsControl(c) && c != '\t') == true)
-                throw new HttpRequestException($"net/http: invalid header field value for \"{header.Name}\"");
-            if (header.Name.Equals("Host", StringComparison.OrdinalIgnoreCase)) request.Headers.Host = header.Value;
-            // .NET only sends headers such as Content-Type as a part of a body.
-            else if (!request.Headers.TryAddWithoutValidation(header.Name, header.Value))
-                (request.Content ??= new ByteArrayContent([])).Headers.TryAddWithoutValidation(header.Name, header.Value);
-        }
-        if (!request.Headers.NonValidated.Contains("Connection")) request.Headers.ConnectionClose = true;
-        SetDefault(request, "User-Agent", "kube-probe/1.36");
-        SetDefault(request, "Accept", "*/*");
-        return request;
-    }
-
-    /// <summary>Adds the header unless the action has it. An empty value in the action means that the header is not sent.</summary>
-    private static void SetDefault(HttpRequestMessage request, string name, string value)
-    {
-        if (!request.Headers.NonValidated.TryGetValues(name, out var given)) request.Headers.TryAddWithoutValidation(name, value);
-        else if (string.IsNullOrEmpty(given.FirstOrDefault())) request.Headers.Remove(name);
-    }
+        && Uri.TryCreate(new Uri(url.OriginalString), location, out var target) && target.Scheme is "http" or "https" ? target : null;
 
     private static async Task<string> ReadBodyAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
@@ -126,13 +96,46 @@ public sealed class HttpProber : IProber, IDisposable
         return Encoding.UTF8.GetString(buffer, 0, length);
     }
 
+    private static ProbeOutcome WithoutResponse(Exception e, Uri url) =>
+        ProbeOutcome.Failure($"Get \"{url.OriginalString}\": {Explain(e, ProbeRequests.Authority(url))}") with
+        {
+            IsPlainHttp = e.GetBaseException() is PlainHttpException,
+        };
+
+    /// <summary>As in Kubernetes, this counts neither as a success nor as a failure.</summary>
+    private static ProbeOutcome WithBrokenBody(Exception e)
+    {
+        var problem = e is OperationCanceledException
+            ? "context deadline exceeded (Client.Timeout or context cancellation while reading body)"
+            : "unexpected EOF";
+        return ProbeOutcome.Unknown(problem) with { HasResponse = true };
+    }
+
     private static string Explain(Exception e, string authority)
     {
+        if (e is OperationCanceledException) return "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
         for (var cause = e; cause is not null; cause = cause.InnerException)
         {
             if (cause is SocketException socket) return TcpProber.Explain(socket, authority);
             if (cause is HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded }) return "EOF";
+            if (cause is PlainHttpException) return cause.Message;
         }
         return e.Message;
+    }
+
+    private sealed class PlainHttpException() : IOException("http: server gave HTTP response to HTTPS client");
+
+    /// <summary>Recognizes a server that answers the handshake in plain HTTP.</summary>
+    private sealed class TlsConnection(Stream inner) : StreamFilter(inner)
+    {
+        private bool _hasRead;
+
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            var count = await base.ReadAsync(buffer, cancellationToken);
+            if (!_hasRead && buffer.Span[..count].StartsWith("HTTP/"u8)) throw new PlainHttpException();
+            _hasRead |= count > 0;
+            return count;
+        }
     }
 }

@@ -9,6 +9,9 @@ public sealed class ProbeLoop(
     ProbeTarget target, ProbeKind kind, Probe probe, DateTimeOffset startedAt, IProber prober, ProbeResults results,
     ProbeMetrics metrics, IEventRecorder events, TimeProvider time, Action changed)
 {
+    /// <summary>For a probe that cannot be run.</summary>
+    private const int MaxAttempts = 3;
+
     private readonly ProbeCounter _counter = new(probe);
     private readonly TraceStep? _cause = TraceStep.Current;
     private ProbeVerdict? _traced;
@@ -20,10 +23,11 @@ public sealed class ProbeLoop(
         var first = TimeArithmetic.WaitOfSeconds(probe.InitialDelaySeconds ?? 0);
         // The start is in the future if the clock was set back.
         if (time.GetUtcNow() - startedAt is { Ticks: > 0 } age) first -= age;
+        // Unlike Kubernetes, the first probe does not wait for a tick of the period.
         if (first > TimeSpan.Zero) await Task.Delay(first, time, cancellationToken);
         await WaitForStartAsync(cancellationToken);
-        while (await ProbeOnceAsync(cancellationToken))
-            await Task.Delay(TimeArithmetic.WaitOfSeconds(ProbeCounter.Period(probe)), time, cancellationToken);
+        using var ticker = new PeriodicTimer(TimeArithmetic.WaitOfSeconds(ProbeCounter.Period(probe)), time);
+        while (await ProbeOnceAsync(cancellationToken)) await ticker.WaitForNextTickAsync(cancellationToken);
     }
 
     // Liveness and readiness are asked only once the startup probe has succeeded.
@@ -40,6 +44,8 @@ public sealed class ProbeLoop(
             StepKind.Relay).OfContainer(target.Container.Name);
         var began = time.GetTimestamp();
         var outcome = await AskAsync(cancellationToken);
+        for (var attempts = 1; attempts < MaxAttempts && outcome.Verdict == ProbeVerdict.Unknown; attempts++)
+            outcome = await AskAsync(cancellationToken);
         metrics.Record(target, kind, outcome.Verdict, time.GetElapsedTime(began));
         if (step is not null) Trace(step, outcome);
         Tell(outcome);
@@ -93,7 +99,9 @@ public sealed class ProbeLoop(
                 events.Event(target.Subject, "Warning", "Unhealthy", $"{kind} probe failed: {outcome.Output}");
                 break;
             case ProbeVerdict.Unknown:
-                events.Event(target.Subject, "Warning", "Unhealthy", $"{kind} probe errored: {outcome.Output}");
+                var state = outcome.HasResponse ? "failure" : "unknown";
+                events.Event(target.Subject, "Warning", "Unhealthy",
+                    $"{kind} probe errored and resulted in {state} state: {outcome.Output}");
                 break;
             case ProbeVerdict.Success when outcome.Warning is { } warning:
                 events.Event(target.Subject, "Warning", "ProbeWarning", $"{kind} probe warning: {warning}");

@@ -21,8 +21,14 @@ public sealed record ProbeOutcome(ProbeVerdict Verdict, string Output)
     /// <summary>A warning about a successful probe, such as a redirect that was not followed.</summary>
     public string? Warning { get; init; }
 
-    /// <summary>Whether a failure is an HTTP response with an error status.</summary>
-    public bool IsErrorStatus { get; init; }
+    /// <summary>Whether an HTTP server has responded, although with an error status or a broken body.</summary>
+    public bool HasResponse { get; init; }
+
+    /// <summary>Whether the server has answered an HTTPS request in plain HTTP.</summary>
+    public bool IsPlainHttp { get; init; }
+
+    /// <summary>For a command that has exited with another code than 0: the code and its standard error.</summary>
+    public string? ExitError { get; init; }
 
     public static ProbeOutcome Success(string output = "") => new(ProbeVerdict.Success, output);
 

@@ -19,6 +19,10 @@ public sealed record ProbeTarget(Pod Pod, Container Container, string ContainerI
         return Container.Ports?.FirstOrDefault(p => p.Name == port.Text)?.ContainerPortValue;
     }
 
+    /// <summary>The outcome if <see cref="Port"/> finds none, in the words of Kubernetes.</summary>
+    internal static ProbeOutcome UnknownPort(IntOrString port) => ProbeOutcome.Unknown(
+        port.Text is null ? $"invalid port number: {port.Int}" : $"strconv.Atoi: parsing \"{port.Text}\": invalid syntax");
+
     /// <summary>The pod can name any host, so the lookup counts against its namespace.</summary>
     /// <exception cref="SocketException">There is no such host, or it does not accept the connection.</exception>
     public async ValueTask<Stream> ConnectAsync(DnsEndPoint endpoint, CancellationToken cancellationToken) =>

@@ -6,14 +6,10 @@ namespace MiniKube.Node.Kubelet.Probes;
 /// <summary>Probes that a port takes connections.</summary>
 public sealed class TcpProber : IProber
 {
-    public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken) =>
-        ConnectAsync(target, probe.TcpSocket!, timeout, cancellationToken);
-
-    /// <summary>Also serves lifecycle hooks.</summary>
-    public static async Task<ProbeOutcome> ConnectAsync(ProbeTarget target, TCPSocketAction action, TimeSpan timeout,
-        CancellationToken cancellationToken)
+    public async Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (target.Port(action.Port) is not { } port) return ProbeOutcome.Unknown($"couldn't find port: {action.Port}");
+        var action = probe.TcpSocket!;
+        if (target.Port(action.Port) is not { } port) return ProbeTarget.UnknownPort(action.Port);
         var host = action.Host is { Length: > 0 } h ? h : target.PodAddress;
         var where = $"{(host.Contains(':') ? $"[{host}]" : host)}:{port}";
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -15,16 +15,13 @@ public sealed class ContainerLookup(PodManager pods, IRuntimeLookup runtime, ICo
         var spec = pod.Spec.FindContainer(name)
             ?? throw new RequestException(404, $"container not found (\"{name}\")");
         var reported = (pod.Status?.ContainerStatuses ?? []).Concat(pod.Status?.InitContainerStatuses ?? [])
-            .FirstOrDefault(s => s.Name == name);
+            .Concat(pod.Status?.EphemeralContainerStatuses ?? []).FirstOrDefault(s => s.Name == name);
         // The previous container is the one in lastState. During a back-off, that is the newest one.
         var skipsNewest = previous && !(reported?.LastState?.Terminated?.ContainerID is { } last && last == reported.ContainerID);
         if (await runtime.FindContainerAsync(pod.Namespace, pod.Uid, name, skipsNewest, cancellationToken) is { } status)
             return (pod, spec, status);
         if (previous) throw new RequestException(400, $"previous terminated container \"{name}\" in pod \"{pod.Name}\" not found");
-        var waiting = reported?.State?.Waiting;
-        throw new RequestException(400, waiting?.Reason is { } reason
-            ? $"container \"{name}\" in pod \"{pod.Name}\" is waiting to start: {(reason is "ContainerCreating" or "PodInitializing" ? reason : waiting.Message is { Length: > 0 } m ? m : reason)}"
-            : $"container \"{name}\" in pod \"{pod.Name}\" is not available");
+        throw new RequestException(400, $"container \"{name}\" in pod \"{pod.Name}\" {WhyMissing(reported?.State)}");
     }
 
     /// <exception cref="RequestException">There is no such pod here.</exception>
@@ -36,6 +33,15 @@ public sealed class ContainerLookup(PodManager pods, IRuntimeLookup runtime, ICo
         var (ns, name) = (Route(http, "ns"), Route(http, "pod"));
         return pods.Find(ns, name) ?? throw new RequestException(404, $"pod \"{name}\" not found");
     }
+
+    private static string WhyMissing(ContainerState? state) => state switch
+    {
+        { Waiting.Reason: "ErrImagePull" } => "is waiting to start: image can't be pulled",
+        { Waiting.Reason: "ImagePullBackOff" } => "is waiting to start: trying and failing to pull image",
+        { Waiting: { } waiting } => $"is waiting to start: {waiting.Reason}",
+        { Terminated: not null } => "is terminated",
+        _ => "is not available",
+    };
 
     private static string Route(HttpContext http, string name) => http.Request.RouteValues[name] as string ?? "";
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Server;
 

@@ -1,3 +1,4 @@
+using System.Text;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Planning;
 using MiniKube.Node.Kubelet.Resources;
@@ -7,10 +8,14 @@ namespace MiniKube.Node.Kubelet.Status;
 /// <summary>Turns what the runtime reports into the containerStatuses of the API. Pure.</summary>
 public static class ContainerStatuses
 {
+    private const int MaxMessageBytesOfPod = 12 * 1024;
+    private const string LostWhileRunning =
+        "The container could not be located when the pod was deleted.  The container used to be Running";
+
     /// <summary>The ephemeral containers are neither ready nor started, because nothing waits for them.</summary>
     public static IReadOnlyList<ContainerStatus> OfEphemeral(PodStatusInputs inputs) =>
     [
-        .. Build(inputs, (inputs.Pod.Spec?.EphemeralContainers ?? []).Select(PodContainers.AsContainer), init: false,
+        .. Build(inputs, ByName((inputs.Pod.Spec?.EphemeralContainers ?? []).Select(PodContainers.AsContainer)), init: false,
             inputs.Previous?.EphemeralContainerStatuses).Select(s => s with { Ready = false, Started = null }),
     ];
 
@@ -18,11 +23,14 @@ public static class ContainerStatuses
         Build(inputs, inputs.Pod.Spec?.InitContainers ?? [], init: true, inputs.Previous?.InitContainerStatuses);
 
     public static IReadOnlyList<ContainerStatus> OfMain(PodStatusInputs inputs) =>
-        Build(inputs, inputs.Pod.Spec?.Containers ?? [], init: false, inputs.Previous?.ContainerStatuses);
+        Build(inputs, ByName(inputs.Pod.Spec?.Containers ?? []), init: false, inputs.Previous?.ContainerStatuses);
 
     /// <summary>The final state of a container that the runtime has lost. Null if it was waiting.</summary>
     public static ContainerStateTerminated? EndOf(ContainerStatus? previous) =>
         previous?.State?.Running is null ? previous?.State?.Terminated : Lost(previous);
+
+    private static IEnumerable<Container> ByName(IEnumerable<Container> containers) =>
+        containers.OrderBy(c => c.Name, StringComparer.Ordinal);
 
     private static IReadOnlyList<ContainerStatus> Build(PodStatusInputs inputs, IEnumerable<Container> containers, bool init,
         IReadOnlyList<ContainerStatus>? previous) =>
@@ -34,14 +42,10 @@ public static class ContainerStatuses
         // An init container that is not needed again stays completed if its record is removed.
         if (record is null && init && !container.IsSidecar() && previous is { State.Terminated.ExitCode: 0 }
             && (PodPlanner.MainStarted(inputs.Pod, inputs.Runtime) || PodPlanner.IsFinished(inputs.Pod, inputs.Runtime)))
-            return previous with { Resources = container.Resources, AllocatedResources = AllocatedTo(container) };
-        var status = record is null ? WithoutRecord(inputs, container, previous) : FromRecord(inputs, container, record, previous);
-        status = status with
+            return WithResources(previous, inputs, container, record: null);
+        var status = record is null ? WithoutRecord(inputs, container, init, previous) : FromRecord(inputs, container, record, previous);
+        status = WithResources(status, inputs, container, record) with
         {
-            Resources = record is { IsRunning: true, Resources: { } actual } && !inputs.IsLoweringMemory
-                ? InheritedLimits.RemoveFrom(actual, inputs.Pod, container)
-                : container.Resources,
-            AllocatedResources = AllocatedTo(container),
             VolumeMounts = container.VolumeMounts is { Count: > 0 } mounts ? [.. mounts.Select(MountStatus)] : null,
         };
         if (record is null) return status;
@@ -51,15 +55,42 @@ public static class ContainerStatuses
             : status with { Ready = inputs.Health.Ready(container, record), Started = inputs.Health.Started(container, record) };
     }
 
-    private static IReadOnlyDictionary<string, Quantity>? AllocatedTo(Container container) =>
-        container.Resources?.Requests is { Count: > 0 } requests ? requests : null;
+    private static ContainerStatus WithResources(ContainerStatus status, PodStatusInputs inputs, Container container,
+        ContainerRecord? record)
+    {
+        // After a resize, quotas and a restarted kubelet must know what even a container that was never created has been granted.
+        if (status.ContainerID is null && inputs.Pod.Metadata?.Generation is null or 1) return status;
+        return status with
+        {
+            Resources = record is { IsRunning: true, Resources: { } actual } && !inputs.IsLoweringMemory
+                ? InheritedLimits.RemoveFrom(actual, inputs.Pod, container)
+                : container.Resources,
+            AllocatedResources = container.Resources?.Requests is { Count: > 0 } requests ? requests : null,
+        };
+    }
+
+    private static WaitingReason? WhyWaiting(PodStatusInputs inputs, Container container) =>
+        inputs.Pod.IsBeingDeleted ? null : inputs.Waiting.Get(container.Name);
+
+    /// <summary>Whether an exited container is shown as waiting for its next start.</summary>
+    private static bool AwaitsRestart(PodStatusInputs inputs, Container container, ContainerRecord record)
+    {
+        if (!PodPlanner.ShouldStart(inputs.Pod, container, record)) return false;
+        if (record.IsReplaced && !inputs.Terminated && inputs.Failure is null) return true;
+        var isInit = inputs.Pod.Spec?.InitContainers?.Any(c => c.Name == container.Name) == true;
+        return WhyWaiting(inputs, container) is not null && !(isInit && record.Succeeded);
+    }
 
     private static ContainerStatus FromRecord(PodStatusInputs inputs, Container container, ContainerRecord record,
         ContainerStatus? previous)
     {
-        var ended = inputs.Runtime.Previous(container.Name) is { Phase: ContainerPhase.Exited } before
-            ? new ContainerState { Terminated = Terminated(before, previous) }
-            : previous?.ContainerID is null || previous.ContainerID == IdOf(record) ? previous?.LastState : null;
+        var isSameInstance = previous?.ContainerID == IdOf(record);
+        // The final status of a container that was waiting when its pod ended.
+        if (inputs.Terminated && isSameInstance && previous!.State?.Terminated?.Reason == PodEnd.UnknownReason) return previous;
+        var ended = previous?.LastState;
+        if (!isSameInstance && previous?.State?.Terminated is not null) ended = previous.State;
+        if (inputs.Runtime.Previous(container.Name) is { Phase: ContainerPhase.Exited } before)
+            ended = new ContainerState { Terminated = Terminated(inputs.Pod, before, previous) };
         var status = new ContainerStatus
         {
             Name = container.Name,
@@ -70,20 +101,19 @@ public static class ContainerStatuses
             LastState = ended ?? new ContainerState(),
             User = UserOf(record),
         };
-        var waiting = inputs.Waiting.Get(container.Name);
+        var waiting = WhyWaiting(inputs, container);
         switch (record.Phase)
         {
             case ContainerPhase.Running:
                 return status with { State = new ContainerState { Running = new ContainerStateRunning { StartedAt = record.StartedAt } } };
-            case ContainerPhase.Exited when (waiting is not null || record.IsReplaced) && !inputs.Terminated && inputs.Failure is null
-                && PodPlanner.ShouldStart(inputs.Pod, container, record):
+            case ContainerPhase.Exited when AwaitsRestart(inputs, container, record):
                 return status with
                 {
                     State = Waiting(waiting?.Reason ?? "ContainerCreating", waiting?.Message),
-                    LastState = new ContainerState { Terminated = Terminated(record, previous) },
+                    LastState = new ContainerState { Terminated = Terminated(inputs.Pod, record, previous) },
                 };
             case ContainerPhase.Exited:
-                return status with { State = new ContainerState { Terminated = Terminated(record, previous) } };
+                return status with { State = new ContainerState { Terminated = Terminated(inputs.Pod, record, previous) } };
             case ContainerPhase.Unknown:
                 return status with { State = new ContainerState { Terminated = Lost(IdOf(record), record.StartedAt) } };
             default:
@@ -91,12 +121,16 @@ public static class ContainerStatuses
         }
     }
 
-    private static ContainerStatus WithoutRecord(PodStatusInputs inputs, Container container, ContainerStatus? previous)
+    private static ContainerStatus WithoutRecord(PodStatusInputs inputs, Container container, bool init, ContainerStatus? previous)
     {
-        var waiting = inputs.Waiting.Get(container.Name);
+        var waiting = WhyWaiting(inputs, container);
+        // In a new sandbox, an init container shows how it ended in the old one until its turn comes.
+        var awaitsTurn = init && waiting is null && !RestartRules.MayRestartAll(inputs.Pod.Spec);
+        if (awaitsTurn && previous?.State?.Terminated is { } end && (end.ExitCode == 0 || container.IsSidecar())) return previous;
         var reason = inputs.Pod.Spec?.InitContainers is { Count: > 0 } ? "PodInitializing" : "ContainerCreating";
         var state = Waiting(waiting?.Reason ?? reason, waiting?.Message);
-        var last = EndOf(previous) is { } ended ? new ContainerState { Terminated = ended } : previous?.LastState;
+        var ended = previous?.State?.Running is null ? previous?.State?.Terminated : PodEnd.Unknown with { Message = LostWhileRunning };
+        var last = ended is null ? previous?.LastState : new ContainerState { Terminated = ended };
         var status = new ContainerStatus
         {
             Name = container.Name,
@@ -108,8 +142,10 @@ public static class ContainerStatuses
             Started = false,
         };
         if (!inputs.Terminated || previous is null) return status;
+        if (previous is { ContainerID: null, State.Terminated.Reason: PodEnd.UnknownReason })
+            return status with { LastState = previous.LastState }; // it was waiting, and PodEnd ends it again
         if (previous.State?.Terminated is not null) return previous with { Ready = false, Started = false };
-        if (previous.State?.Running is null) return last?.Terminated is null ? status : status with { State = last };
+        if (previous.State?.Running is null) return status;
         return previous with { Ready = false, Started = false, State = new ContainerState { Terminated = Lost(previous) } };
     }
 
@@ -127,16 +163,24 @@ public static class ContainerStatuses
     private static ContainerState Waiting(string reason, string? message) =>
         new() { Waiting = new ContainerStateWaiting { Reason = reason, Message = string.IsNullOrEmpty(message) ? null : message } };
 
-    private static ContainerStateTerminated Terminated(ContainerRecord record, ContainerStatus? previous) => new()
+    private static ContainerStateTerminated Terminated(Pod pod, ContainerRecord record, ContainerStatus? previous) => new()
     {
         ExitCode = record.ExitCode,
         Reason = Reported(record, previous)?.Reason == ContainerRecord.OomKilled ? ContainerRecord.OomKilled
             : record.Reason.Length > 0 ? record.Reason : record.ExitCode == 0 ? "Completed" : "Error",
-        Message = Reported(record, previous)?.Message ?? (record.Message.Length > 0 ? record.Message : null),
-        StartedAt = record.StartedAt,
+        Message = Reported(record, previous)?.Message ?? (record.Message.Length > 0 ? ShareOf(pod, record.Message) : null),
+        StartedAt = record.StartedAt ?? (record.IsLost ? null : DateTimeOffset.UnixEpoch),
         FinishedAt = record.FinishedAt,
         ContainerID = IdOf(record),
     };
+
+    /// <summary>The beginning of a termination message that fits into the container's share.</summary>
+    private static string ShareOf(Pod pod, string message)
+    {
+        var bytes = Encoding.UTF8.GetBytes(message);
+        var share = MaxMessageBytesOfPod / Math.Max(1, pod.Spec.AllContainers().Count());
+        return bytes.Length <= share ? message : Encoding.UTF8.GetString(bytes, 0, share);
+    }
 
     // The files with the messages, and the cgroup that counts OOM kills, are removed when the pod ends.
     private static ContainerStateTerminated? Reported(ContainerRecord record, ContainerStatus? previous) =>
@@ -146,14 +190,8 @@ public static class ContainerStatuses
     private static ContainerStateTerminated Lost(ContainerStatus previous) =>
         Lost(previous.ContainerID, previous.State?.Running?.StartedAt);
 
-    private static ContainerStateTerminated Lost(string? id, Time? startedAt) => new()
-    {
-        ExitCode = 137,
-        Reason = "ContainerStatusUnknown",
-        Message = "The container could not be located when the pod was terminated",
-        StartedAt = startedAt,
-        ContainerID = id,
-    };
+    private static ContainerStateTerminated Lost(string? id, Time? startedAt) =>
+        PodEnd.Unknown with { StartedAt = startedAt, ContainerID = id };
 
     private static VolumeMountStatus MountStatus(VolumeMount mount) => new()
     {

@@ -31,26 +31,32 @@ public static class PodConditions
         PodCondition Make(string type, PodVerdict verdict) =>
             verdict.ToCondition(inputs.Pod, type, previous.FirstOrDefault(c => c.Type == type), inputs.Now);
         var sandboxUp = inputs.Runtime.Sandbox is { Ready: true } sandbox && (sandbox.HostNetwork || sandbox.Addresses.Count > 0);
-        var own = new List<PodCondition>
-        {
-            Make(ReadyToStartContainers, new(sandboxUp && !inputs.Terminated)),
-            Make(Initialized, PodVerdict.OfInit(inputs.Pod, phase, init, main)),
-            Make(Ready, PodVerdict.OfReadiness(inputs.Pod, containersReady, inputs.Pod.Status?.Conditions ?? previous)),
-            Make(ContainersReady, containersReady),
-            Make(Scheduled, new(true)),
-        };
-        if (inputs.IsRestartingAll)
-            own.Add(Make(AllRestarting, new(true, "RestartAllContainersStarted", "container exited with restart policy rule")));
-        else if (previous.Any(c => c.Type == AllRestarting))
-            own.Add(Make(AllRestarting, new(false)));
-        if (inputs.Pending is { } pending) own.Add(Make(ResizePending, new(true, pending.Reason, pending.Message)));
+        var initialized = PodVerdict.OfInit(inputs.Pod, phase, init, main);
+        var wasInitialized = previous.Any(c => c is { Type: Initialized, Status: "True" });
+        var own = new List<PodCondition>();
+        if (inputs is { Terminated: false, Pending: { } pending }) own.Add(Make(ResizePending, new(true, pending.Reason, pending.Message)));
         if (!inputs.Terminated && (inputs.IsLoweringMemory || PodResize.Unfinished(inputs.Pod, inputs.Runtime).Any()
             || PodResize.Changes(inputs.Pod.Spec?.Resources, inputs.AppliedResources).Any()))
             own.Add(Make(ResizeInProgress, new(true, inputs.ResizeProblem is null ? null : "Error", inputs.ResizeProblem)));
         if (inputs.Failure is { IsDisruption: true } eviction)
             own.Add(Make(DisruptionTarget.Type, new(true, DisruptionTarget.ByKubelet, eviction.Message)));
-        own.AddRange((inputs.Pod.Status?.Conditions ?? previous)
-            .Where(c => !OfResizing.Contains(c.Type) && own.TrueForAll(o => o.Type != c.Type)));
-        return own;
+        own.Add(Make(ReadyToStartContainers, new(sandboxUp && !inputs.Terminated)));
+        own.Add(Make(Initialized, wasInitialized && !initialized.Status ? new(true) : initialized));
+        own.Add(Make(Ready, PodVerdict.OfReadiness(inputs.Pod, containersReady, inputs.Pod.Status?.Conditions ?? previous)));
+        own.Add(Make(ContainersReady, containersReady));
+        own.Add(Make(Scheduled, new(true)));
+        if (RestartRules.MayRestartAll(inputs.Pod.Spec))
+            own.Add(Make(AllRestarting, OfRestartingAll(inputs, phase)) with { ObservedGeneration = null });
+        var ofOthers = (inputs.Pod.Status?.Conditions ?? previous)
+            .Where(c => !OfResizing.Contains(c.Type) && own.TrueForAll(o => o.Type != c.Type));
+        return [.. ofOthers, .. own];
     }
+
+    private static PodVerdict OfRestartingAll(PodStatusInputs inputs, string phase) => phase switch
+    {
+        PodPhase.Succeeded => new(false, "PodCompleted"),
+        PodPhase.Failed => new(false, "PodFailed"),
+        _ when inputs.IsRestartingAll => new(true, "RestartAllContainersStarted", "container exited with restart policy rule"),
+        _ => new(false),
+    };
 }

@@ -18,6 +18,9 @@ public sealed record PodStatusInputs
     /// <summary>The status this kubelet last made, or the API server's when it made none.</summary>
     public PodStatus? Previous { get; init; }
 
+    /// <summary>The status when the pod began to end.</summary>
+    public PodStatus? BeforeEnd { get; init; }
+
     public IReadOnlyList<string> HostAddresses { get; init; } = [];
 
     public DateTimeOffset Now { get; init; }
@@ -41,8 +44,9 @@ public sealed record PodStatusInputs
     /// <summary>The pod will never run again: containers that have no record count as ended.</summary>
     public bool Terminated { get; init; }
 
-    /// <summary>The pod must not become terminal yet, because the control plane would give its devices to another pod.</summary>
-    public bool HoldsDevices { get; init; }
+    /// <summary>The pod must not become terminal yet, because it still has its sandbox, or devices that the control plane would give to
+    /// another pod.</summary>
+    public bool HoldsResources { get; init; }
 
     internal PodDevices Devices { get; init; } = PodDevices.None;
 

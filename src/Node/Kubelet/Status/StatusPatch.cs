@@ -19,11 +19,13 @@ public static class StatusPatch
         {
             if (name is "resourceClaimStatuses" or "extendedResourceClaimStatus") continue;
             if (name == "conditions" || JsonNode.DeepEquals(before[name], value)) continue;
-            status[name] = MergedByKey.Contains(name) && before[name] is not null ? Replace(value!.AsArray()) : value?.DeepClone();
+            status[name] = before[name] is null ? value?.DeepClone() : Replacement(name, value);
         }
         foreach (var name in before.Select(p => p.Key).Where(k => Owned(k) && !after.ContainsKey(k)).ToArray()) status[name] = null;
         var conditions = ChangedConditions(known.Status?.Conditions ?? [], wanted.Conditions ?? []);
         if (conditions.Count > 0) status["conditions"] = conditions;
+        if (conditions.Count > 0 && wanted.Conditions is { } order)
+            status["$setElementOrder/conditions"] = new JsonArray([.. order.Select(c => new JsonObject { ["type"] = c.Type })]);
         if (status.Count == 0) return null;
         var patch = new JsonObject { ["metadata"] = new JsonObject { ["uid"] = known.Uid }, ["status"] = status };
         return System.Text.Encoding.UTF8.GetBytes(patch.ToJsonString());
@@ -50,12 +52,13 @@ public static class StatusPatch
     private static bool Owned(string name) =>
         name is "message" or "reason" or "podIP" or "podIPs" or "hostIP" or "hostIPs" or "initContainerStatuses";
 
-    private static JsonArray Replace(JsonArray items)
+    /// <summary>The value in a form that replaces the stored one, where the two would otherwise be merged.</summary>
+    private static JsonNode? Replacement(string name, JsonNode? value)
     {
-        var list = new JsonArray();
-        foreach (var item in items) list.Add(item!.DeepClone());
-        list.Add((JsonNode)new JsonObject { ["$patch"] = "replace" });
-        return list;
+        var copy = value?.DeepClone();
+        if (MergedByKey.Contains(name)) copy!.AsArray().Add((JsonNode)new JsonObject { ["$patch"] = "replace" });
+        if (name == "resources") copy!["$patch"] = "replace";
+        return copy;
     }
 
     private static JsonArray ChangedConditions(IReadOnlyList<PodCondition> before, IReadOnlyList<PodCondition> after)
@@ -66,13 +69,13 @@ public static class StatusPatch
             var node = ApiJson.ToDocument(condition);
             var old = before.FirstOrDefault(c => c.Type == condition.Type);
             if (old is not null && JsonNode.DeepEquals(ApiJson.ToDocument(old), node)) continue;
-            foreach (var name in new[] { "reason", "message" })
-            {
-                if (old is not null && !node.ContainsKey(name) && ApiJson.ToDocument(old).ContainsKey(name)) node[name] = null;
-            }
+            // Also if the known condition has none, because the stored one can be newer.
+            node.TryAdd("reason", null);
+            node.TryAdd("message", null);
             changed.Add((JsonNode)node);
         }
-        foreach (var type in PodConditions.OfResizing.Where(t => before.Any(c => c.Type == t) && after.All(c => c.Type != t)))
+        var own = before.Where(c => PodConditions.IsOwn(c) && c.Type != DisruptionTarget.Type).Select(c => c.Type);
+        foreach (var type in own.Except(after.Select(c => c.Type)))
             changed.Add((JsonNode)new JsonObject { ["$patch"] = "delete", ["type"] = type });
         return changed;
     }

@@ -30,6 +30,7 @@ internal static class StatusSize
         Message = status.Message?[..Math.Min(status.Message.Length, 1024)],
         Conditions = status.Conditions?.Select(c => c with { Message = null }).ToList(),
         AllocatedResources = PodResize.Resizable(new ResourceRequirements { Requests = status.AllocatedResources }).Requests,
+        Resources = status.Resources is { } resources ? PodResize.Resizable(resources) : null,
         InitContainerStatuses = status.InitContainerStatuses?.Select(WithoutDetails).ToList(),
         ContainerStatuses = status.ContainerStatuses?.Select(WithoutDetails).ToList(),
         EphemeralContainerStatuses = status.EphemeralContainerStatuses?.Select(WithoutDetails).ToList(),

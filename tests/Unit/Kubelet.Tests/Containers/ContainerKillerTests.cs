@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MiniKube.Node.Kubelet.Probes;
 using static MiniKube.Kubelet.Tests.Samples;
 
@@ -45,9 +46,25 @@ public sealed class ContainerKillerTests
         Assert.Equal(2, stops);
     }
 
+    [Fact]
+    public async Task A_shorter_grace_period_does_not_repeat_a_hook_that_has_returned()
+    {
+        await using var world = new WorkerWorld();
+        var pod = Pod(Container("main") with { Lifecycle = new() { PreStop = new() { Exec = new() { Command = ["leave"] } } } });
+        world.Start(pod);
+        var id = (await world.SeeAsync(s => s.Phase == "Running")).ContainerStatuses![0].ContainerID!.Split("://")[1];
+        var (killer, state) = (world.Services().Killer, State(Running(pod.Spec!.Containers[0], id)));
+        ConcurrentBag<string> finished = [];
+
+        foreach (var grace in (long[])[30, 4]) await killer.KillContainersAsync(pod, state, grace, finished, default);
+
+        Assert.Equal(["exec main leave", "stop main 30", "stop main 4"], world.Runtime.Calls.TakeLast(3));
+    }
+
     [Theory]
     [InlineData(20, 20)]
-    [InlineData(3600, 30)]
+    [InlineData(3600, 3600)]
+    [InlineData(1, 2)]
     public async Task A_container_whose_postStart_hook_fails_gets_its_preStop_hook_and_a_grace_period(long ofPod, long given)
     {
         await using var world = new WorkerWorld();

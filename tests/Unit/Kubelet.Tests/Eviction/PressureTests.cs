@@ -158,7 +158,7 @@ public sealed class PressureTests
     }
 
     [Theory]
-    [InlineData(null, 2)]
+    [InlineData(null, 1)]
     [InlineData(20L, 20)]
     [InlineData(long.MaxValue, 30)]
     public void Only_a_soft_eviction_has_a_grace_period(long? most, long seconds)

@@ -163,7 +163,8 @@ public sealed class ImageTests
 
         await world.Images.EnsureAsync(pod, new Container { Image = "web:1" }, new(), default);
 
-        Assert.Equal(PullSecrets.MaxSecrets, world.Events.Count(e => e.Contains("(missing-", StringComparison.Ordinal)));
+        var missing = world.Events.Single(e => e.Contains("(missing-", StringComparison.Ordinal));
+        Assert.Equal(PullSecrets.MaxSecrets, missing.Split(", ").Length);
         Assert.Contains("Warning FailedToRetrieveImagePullSecret: Only the first 100 image pull secrets are used."
             + " (MiniKube's limit pull-secrets: 100 secrets)", world.Events);
     }

@@ -42,8 +42,8 @@ public sealed class HostLookupsTests
         var (port, timeout) = (new IntOrString(9), Timeout.InfiniteTimeSpan);
 
         Task probe = Task.Run(() => host.StartsWith("tcp", StringComparison.Ordinal)
-            ? TcpProber.ConnectAsync(target, new TCPSocketAction { Host = host, Port = port }, timeout, stop.Token)
-            : http.SendAsync(target, new HTTPGetAction { Host = host, Port = port }, timeout, stop.Token));
+            ? new TcpProber().ProbeAsync(target, new Probe { TcpSocket = new() { Host = host, Port = port } }, timeout, stop.Token)
+            : http.ProbeAsync(target, new Probe { HttpGet = new() { Host = host, Port = port } }, timeout, stop.Token));
 
         Assert.False(await lookup.IsOnThreadPool.Task.WaitAsync(stop.Token));
         await stop.CancelAsync();

@@ -35,8 +35,8 @@ public sealed class HttpProberTests
         using var prober = new HttpProber();
         var container = Container("main");
 
-        var outcome = await prober.SendAsync(new ProbeTarget(Pod(container), container, "id", "127.0.0.1"), action,
-            TimeSpan.FromSeconds(30), default);
+        var outcome = await prober.ProbeAsync(new ProbeTarget(Pod(container), container, "id", "127.0.0.1"),
+            new Probe { HttpGet = action }, TimeSpan.FromSeconds(30), default);
 
         Assert.Equal((verdict, asked), (outcome.Verdict, string.Join(' ', paths)));
         Assert.Equal(asked == "/" ? "Probe terminated redirects, Response body: " : null, outcome.Warning);
@@ -62,13 +62,14 @@ public sealed class HttpProberTests
             HttpHeaders = [Header("Content-Type", "application/json"), Header("X-A", "1"), Header("X-A", "ü"), Header("Accept", "a/b")],
         };
         using var prober = new HttpProber();
-        var time = new TestTime();
-        var hooks = new HookRunner(new Probers(prober, new TcpProber(), new ExecProber(new FakeRuntime(time)), new GrpcProber(time)), time);
+        await using var world = new WorkerWorld();
+        var probers = new Probers(prober, new TcpProber(), new ExecProber(world.Runtime), new GrpcProber(world.Time));
+        var hooks = new HookRunner(probers, world, world.Time);
 
         var problem = await hooks.RunAsync(Pod(), Container("main"), "id", new() { HttpGet = action }, "127.0.0.1",
             TimeSpan.FromSeconds(30), default);
 
-        Assert.Equal(("application/json|1, ü|a/b|kube-probe/1.36", null), (seen, problem));
+        Assert.Equal(("application/json|1,ü|a/b|kube-lifecycle/1.36", null), (seen, problem));
     }
 
     [Theory]
@@ -80,8 +81,8 @@ public sealed class HttpProberTests
         var action = new HTTPGetAction { Port = new IntOrString(9), HttpHeaders = [Header(name, value)] };
         using var prober = new HttpProber();
 
-        var outcome = await prober.SendAsync(new ProbeTarget(Pod(), Container("main"), "id", "127.0.0.1"), action,
-            TimeSpan.FromSeconds(30), default);
+        var outcome = await prober.ProbeAsync(new ProbeTarget(Pod(), Container("main"), "id", "127.0.0.1"),
+            new Probe { HttpGet = action }, TimeSpan.FromSeconds(30), default);
 
         Assert.Equal(ProbeOutcome.Failure($"Get \"http://127.0.0.1:9/\": net/http: invalid header field value for \"{name}\""), outcome);
     }
@@ -94,8 +95,8 @@ public sealed class HttpProberTests
         var port = ((IPEndPoint)server.LocalEndpoint).Port;
         using var prober = new HttpProber();
 
-        var outcome = prober.SendAsync(new ProbeTarget(Pod(), Container("main"), "id", "127.0.0.1"),
-            new HTTPGetAction { Port = new IntOrString(port) }, TimeSpan.FromSeconds(30), default);
+        var outcome = prober.ProbeAsync(new ProbeTarget(Pod(), Container("main"), "id", "127.0.0.1"),
+            new Probe { HttpGet = new HTTPGetAction { Port = new IntOrString(port) } }, TimeSpan.FromSeconds(30), default);
         using var connection = await server.AcceptSocketAsync();
         connection.Shutdown(SocketShutdown.Send);
 
@@ -121,7 +122,8 @@ public sealed class HttpProberTests
         var action = new HTTPGetAction { Port = new IntOrString(new Uri(app.Urls.First()).Port), HttpHeaders = [Header(removed, "")] };
         using var prober = new HttpProber();
 
-        await prober.SendAsync(new ProbeTarget(Pod(), Container("main"), "id", "127.0.0.1"), action, TimeSpan.FromSeconds(30), default);
+        await prober.ProbeAsync(new ProbeTarget(Pod(), Container("main"), "id", "127.0.0.1"),
+            new Probe { HttpGet = action }, TimeSpan.FromSeconds(30), default);
 
         Assert.Contains(kept, seen);
         Assert.DoesNotContain(removed, seen, StringComparer.OrdinalIgnoreCase);

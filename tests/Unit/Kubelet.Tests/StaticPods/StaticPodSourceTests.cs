@@ -68,7 +68,7 @@ public sealed class StaticPodSourceTests : IAsyncLifetime
             pods.Start(stop.Token);
             await File.WriteAllTextAsync(Path.Combine(_folder, "pod.yaml"), Manifest.Replace("main", name, StringComparison.Ordinal));
             var run = new StaticPodSource(_folder, "node-1", pods, _world.Runtime, _world.Time, NullLogger.Instance).RunAsync(stop.Token);
-            await PassUntilAsync(() => _world.HasEvent("Normal Started: Started container " + name));
+            await PassUntilAsync(() => _world.Runtime.HasCall("start " + name));
             await stop.CancelAsync();
             await Task.WhenAll(run, pods.DrainAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -105,12 +105,15 @@ public sealed class StaticPodSourceTests : IAsyncLifetime
         using var listener = new TcpListener(IPAddress.Parse("127.0.0.2"), 0);
         listener.Start();
         _world.Runtime.SandboxAddress = "127.0.0.2";
-        var hook = new LifecycleHandler { TcpSocket = new TCPSocketAction { Port = ((IPEndPoint)listener.LocalEndpoint).Port } };
+        var hook = new LifecycleHandler { HttpGet = new HTTPGetAction { Port = ((IPEndPoint)listener.LocalEndpoint).Port } };
         var pod = Samples.Pod(Samples.Container("main") with { Lifecycle = new Lifecycle { PreStop = hook } });
         _world.Start(pod);
         await _world.SeeAsync(s => s.Phase == "Running");
 
         _world.Worker.Update(new PodTarget(pod, Removed: true));
+        using var connection = await listener.AcceptSocketAsync().WaitAsync(TimeSpan.FromMinutes(1));
+        await connection.ReceiveAsync(new byte[1024]);
+        await connection.SendAsync("HTTP/1.1 204 No Content\r\n\r\n"u8.ToArray());
         await _world.Ended;
 
         Assert.False(_world.HasEvent("Warning FailedPreStopHook: PreStopHook failed"));

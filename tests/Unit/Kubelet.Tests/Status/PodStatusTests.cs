@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Node.Kubelet.Probes;
 using static MiniKube.Kubelet.Tests.Samples;
@@ -190,7 +189,9 @@ public sealed class PodStatusTests
     {
         static PodStatus Gate(string status) => new() { Conditions = [new PodCondition { Type = "x/y", Status = status }] };
         var status = PodStatusBuilder.Build(Inputs(Pod(Main), State(Running(Main))) with { Previous = Gate("True") });
-        Assert.DoesNotContain("x/y", Encoding.UTF8.GetString(StatusPatch.Between(Pod(Main) with { Status = Gate("False") }, status)!));
+        var patch = JsonNode.Parse(StatusPatch.Between(Pod(Main) with { Status = Gate("False") }, status))!["status"]!;
+        Assert.DoesNotContain("x/y", patch["conditions"]!.ToJsonString());
+        Assert.Equal("""{"type":"x/y"}""", patch["$setElementOrder/conditions"]![0]!.ToJsonString());
         var latest = PodStatusBuilder.Build(Inputs(Pod(Main) with { Status = Gate("False") }, State(Running(Main))) with
         {
             Previous = status,

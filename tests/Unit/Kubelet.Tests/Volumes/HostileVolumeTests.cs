@@ -170,7 +170,22 @@ public sealed class HostileVolumeTests : IDisposable
             Labels = { [RuntimeLabels.TerminationMessageFile] = "/dev/zero" },
             Annotations = { [RuntimeLabels.TerminationMessagePolicy] = "FallbackToLogsOnError" },
         };
-        Assert.EndsWith("noise\ndied of it", TerminationMessage.Read(status), StringComparison.Ordinal);
+        Assert.EndsWith("noise\ndied of it\n", TerminationMessage.Read(status), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Partial_lines_of_the_log_are_joined_and_follow_the_message_of_the_runtime()
+    {
+        const string prefix = "2026-01-01T00:00:00.1Z stdout";
+        Make("pod/main/0.log", $"{prefix} P {new string('x', 16384)}\n{prefix} F END\n{prefix} P last\n");
+        var status = new Cri.ContainerStatus
+        {
+            ExitCode = 1,
+            Message = "failed",
+            LogPath = Path.Combine(_folder, "pod/main/0.log"),
+            Annotations = { [RuntimeLabels.TerminationMessagePolicy] = "FallbackToLogsOnError" },
+        };
+        Assert.Equal($"failed: {new string('x', 2040)}END\nlast", TerminationMessage.Read(status));
     }
 
     [Fact]

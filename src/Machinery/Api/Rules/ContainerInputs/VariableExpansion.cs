@@ -11,11 +11,19 @@ public static class VariableExpansion
 
     /// <summary>The <c>subPath</c> or expanded <c>subPathExpr</c> of a mount; empty if it has neither.</summary>
     /// <exception cref="ContainerConfigException">The expression refers to a variable that is not set.</exception>
-    public static string SubPath(VolumeMount mount, IReadOnlyDictionary<string, string> environment) =>
-        mount.SubPathExpr is { Length: > 0 } expression
-            ? Expand(expression, name => environment.GetValueOrDefault(name)
-                ?? throw new ContainerConfigException($"missing value for \"{name}\""))
-            : mount.SubPath ?? "";
+    public static string SubPath(VolumeMount mount, IReadOnlyDictionary<string, string> environment)
+    {
+        if (mount.SubPathExpr is not { Length: > 0 } expression) return mount.SubPath ?? "";
+        // An empty value counts as missing, because the container would get the whole volume.
+        var missing = new SortedSet<string>(StringComparer.Ordinal);
+        var path = Expand(expression, name =>
+        {
+            var value = environment.GetValueOrDefault(name, "");
+            if (value.Length == 0) missing.Add(name);
+            return value;
+        });
+        return missing.Count == 0 ? path : throw new ContainerConfigException($"missing value for {string.Join(", ", missing)}");
+    }
 
     /// <exception cref="ContainerConfigException">The result is longer than a process can be given.</exception>
     public static string Expand(string input, Func<string, string?> lookup)

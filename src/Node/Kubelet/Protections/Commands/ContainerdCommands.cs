@@ -26,6 +26,10 @@ public sealed class ContainerdCommands(
     /// <summary>Extra time for runtime calls, added to the command's timeout.</summary>
     private static readonly TimeSpan Allowance = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long children can hold up a command that has exited, by keeping its output open. A postStart hook has no timeout.
+    /// </summary>
+    private static readonly TimeSpan MaxOutputWait = TimeSpan.FromMinutes(10);
+
     private readonly Records.Containers.ContainersClient _containers = new(channel);
     private readonly Tasks.TasksClient _tasks = new(channel);
 
@@ -54,19 +58,23 @@ public sealed class ContainerdCommands(
     private async Task<Cri.ExecSyncResponse> RunAsync(Pod pod, ProcessRequest process, IReadOnlyList<string> command, TimeSpan timeout,
         CancellationToken cancellationToken)
     {
-        using var pipe = new OutputPipe(Path.Combine(Directory.CreateDirectory(folder(pod.Uid)).FullName, process.ExecId));
+        var path = Path.Combine(Directory.CreateDirectory(folder(pod.Uid)).FullName, process.ExecId);
+        using var stdout = new OutputPipe(path);
+        using var stderr = new OutputPipe(path + "-stderr");
         using var stopReading = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        Task<ByteString>? output = null;
+        Task<ByteString[]> ReadAsync(int limit) =>
+            Task.WhenAll(stdout.ReadAsync(limit, stopReading.Token), stderr.ReadAsync(limit, stopReading.Token));
+        Task<ByteString[]>? output = null;
         Task<WaitResponse>? exit = null;
         try
         {
-            Task PrepareAsync() => CreateAsync(process, command, pipe.Path, timeout, cancellationToken);
+            Task PrepareAsync() => CreateAsync(process, command, (stdout.Path, stderr.Path), timeout, cancellationToken);
             await (queue?.CommandAsync(pod, PrepareAsync, cancellationToken) ?? PrepareAsync());
-            await Call(_tasks.StartAsync(process, Options(timeout, cancellationToken)), cancellationToken);
-            output = pipe.ReadAsync(IContainerCommands.MaxOutput, stopReading.Token);
+            await StartAsync(process, timeout, cancellationToken);
+            output = ReadAsync(IContainerCommands.MaxOutput);
             exit = Call(_tasks.WaitAsync(process, Options(timeout, cancellationToken)), cancellationToken);
             // Children that have inherited the output may use it until the timeout.
-            await Task.WhenAll(exit, output).WaitAsync(timeout, time, cancellationToken);
+            await FinishAsync(exit, output).WaitAsync(timeout, time, cancellationToken);
         }
         catch (TimeoutException) when (exit?.IsCompleted == true)
         {
@@ -77,13 +85,33 @@ public sealed class ContainerdCommands(
             await RemoveAsync(process, kill: exit?.IsCompletedSuccessfully != true).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             // The runtime blocks forever if the output is not read.
             stopReading.CancelAfter(Allowance);
-            await (output ??= pipe.ReadAsync(0, stopReading.Token));
+            await (output ??= ReadAsync(0));
         }
-        return new Cri.ExecSyncResponse { ExitCode = (int)(await exit).ExitStatus, Stdout = await output };
+        var streams = await output;
+        return new Cri.ExecSyncResponse { ExitCode = (int)(await exit).ExitStatus, Stdout = streams[0], Stderr = streams[1] };
     }
 
-    private async Task CreateAsync(ProcessRequest process, IReadOnlyList<string> command, string pipe, TimeSpan timeout,
-        CancellationToken cancellationToken)
+    private async Task FinishAsync(Task exit, Task output)
+    {
+        await exit;
+        await output.WaitAsync(MaxOutputWait, time);
+    }
+
+    /// <summary>Words a failure as containerd's ExecSync does.</summary>
+    private async Task StartAsync(ProcessRequest process, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Call(_tasks.StartAsync(process, Options(timeout, cancellationToken)), cancellationToken);
+        }
+        catch (RuntimeException e) when (e.Code == "Unknown")
+        {
+            throw new RuntimeException(e.Code, $"failed to exec in container: failed to start exec \"{process.ExecId}\": {e.Detail}", e);
+        }
+    }
+
+    private async Task CreateAsync(ProcessRequest process, IReadOnlyList<string> command, (string Out, string Error) pipes,
+        TimeSpan timeout, CancellationToken cancellationToken)
     {
         var options = Options(timeout, cancellationToken);
         var record = await Call(_containers.GetAsync(new() { Id = process.ContainerId }, options), cancellationToken);
@@ -91,8 +119,8 @@ public sealed class ContainerdCommands(
         {
             ContainerId = process.ContainerId,
             ExecId = process.ExecId,
-            Stdout = pipe,
-            Stderr = pipe,
+            Stdout = pipes.Out,
+            Stderr = pipes.Error,
             Spec = new Any { TypeUrl = ProcessType, Value = ProcessSpec(record.Container.Spec.Value, command) },
         };
         await Call(_tasks.ExecAsync(request, options), cancellationToken);

@@ -26,7 +26,7 @@ public sealed class AtomicWriter(TimeProvider time)
         {
             if (current is null || !Same(current, files)) Swap(folder, files, group);
             // Even if the content is unchanged, because the previous call may have been interrupted after the swap.
-            Link(folder, files.Keys);
+            Link(folder, files);
         }
         finally
         {
@@ -116,14 +116,16 @@ public sealed class AtomicWriter(TimeProvider time)
         if (group is { } gid) Posix.ChangeOwner(folder, -1, gid);
     }
 
-    private static void Link(string folder, IEnumerable<string> paths)
+    private static void Link(string folder, IReadOnlyDictionary<string, VolumeFile> files)
     {
-        var wanted = paths.Select(p => p.Split('/')[0]).ToHashSet(StringComparer.Ordinal);
-        foreach (var name in wanted)
+        var wanted = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var (path, file) in files)
         {
+            var name = path.Split('/')[0];
             var visible = new FileInfo(Path.Combine(folder, name));
-            if (visible.LinkTarget is null && !Path.Exists(visible.FullName))
-                File.CreateSymbolicLink(visible.FullName, Path.Combine(Data, name));
+            if (!wanted.Add(name) || visible.LinkTarget is not null || Path.Exists(visible.FullName)) continue;
+            File.CreateSymbolicLink(visible.FullName, Path.Combine(Data, name));
+            if (file.Owner is { } owner) Posix.ChangeOwner(visible.FullName, owner, -1);
         }
         // Other entries are the mount points of nested volumes. Deleting one would unmount its volume in the container.
         foreach (var entry in new DirectoryInfo(folder).EnumerateFileSystemInfos())

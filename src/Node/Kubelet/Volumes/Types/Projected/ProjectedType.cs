@@ -65,6 +65,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
                 if (refresh < content.RefreshAt) content.RefreshAt = refresh;
             }
             storage.MakeRoom(context, mounted.HostPath, content.Bytes);
+            PrepareFolder(mounted.HostPath, context);
             writer.Write(mounted.HostPath, content.Files, context.FsGroup);
             return mounted with { RefreshAt = content.RefreshAt };
         }
@@ -86,6 +87,18 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
             }
             return mounted with { RefreshAt = context.Now + RetryInterval, Warning = e.Message };
         }
+    }
+
+    /// <summary>Gives the folder the mode that it has in Kubernetes, where it is an emptyDir: on the disk for a ConfigMap, and otherwise in
+    /// memory. Containers mount it read-only, and on the node it lies in a private folder.</summary>
+    private static void PrepareFolder(string folder, VolumeContext context)
+    {
+        var mode = (UnixFileMode)0b111_111_111;
+        if (context.Source.Volume.ConfigMap is null) mode |= UnixFileMode.StickyBit;
+        if (context.FsGroup is not null) mode |= UnixFileMode.SetGroup;
+        if (Directory.CreateDirectory(folder).UnixFileMode == mode) return;
+        if (context.FsGroup is { } group) Posix.ChangeOwner(folder, -1, group);
+        File.SetUnixFileMode(folder, mode);
     }
 
     public Task UnpublishAsync(VolumeRecord record, CancellationToken cancellationToken)

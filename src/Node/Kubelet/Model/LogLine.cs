@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace MiniKube.Node.Kubelet.Server;
+namespace MiniKube.Node.Kubelet.Model;
 
 /// <summary>One line of a log file in the CRI's format: time, stream, tag, text. A line tagged P goes on in the next.</summary>
 /// <param name="Time">As written in the file.</param>
