@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
@@ -8,16 +7,22 @@ using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Metrics;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 
 /// <summary>A metric cannot be read or used. The message is for the user.</summary>
-public sealed class MetricException(string message) : Exception(message);
+public sealed class MetricException(string message) : Exception(message)
+{
+    /// <summary>The message with what Kubernetes puts before it when it sums up all metrics.</summary>
+    internal string Chain { get; init; } = message;
+}
 
 /// <summary>Reads metrics from the three APIs, which aggregated servers serve.</summary>
 public sealed class MetricsReader(KubeClient client)
 {
     private static readonly TimeSpan DefaultWindow = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxWindow = TimeSpan.FromDays(10);
     private readonly RawClient _raw = client.Raw.WithShortValues();
 
     /// <summary>CPU or memory of each pod, or of one container of each.</summary>
@@ -33,12 +38,10 @@ public sealed class MetricsReader(KubeClient client)
         {
             var containers = pod.Containers.Where(c => container is null || c.Name == container).ToList();
             if (containers.Count == 0 || containers.Any(c => c.Usage?.ContainsKey(resource) != true)) continue;
-            var used = containers.Aggregate(Quantity.Zero, (sum, c) => sum + c.Usage![resource]);
-            var window = pod.Window?.TrimEnd('s') is { } text && double.TryParse(text, CultureInfo.InvariantCulture, out var s)
-                && s is > 0 and < 1e6
-                ? TimeSpan.FromSeconds(s)
-                : DefaultWindow;
-            measures[pod.Metadata?.Name ?? ""] = new PodMeasure(used.MilliValue, pod.Timestamp?.Value ?? default, window);
+            // Each container's use is rounded up to a thousandth by itself.
+            var used = (long)Math.Min(containers.Sum(c => (decimal)c.Usage![resource].MilliValue), long.MaxValue);
+            var window = GoDuration.TryParse(pod.Window ?? "", out var given) && given < MaxWindow ? given : TimeSpan.Zero;
+            measures[pod.Metadata?.Name ?? ""] = new PodMeasure(used, pod.Timestamp?.Value ?? default, window);
         }
         return measures;
     }
@@ -50,7 +53,8 @@ public sealed class MetricsReader(KubeClient client)
     {
         using var list = await CustomAsync($"namespaces/{ns}/pods/*/{Uri.EscapeDataString(metric.Name)}", metric, selector,
             cancellationToken);
-        return Items(list).Select(i => (Name: i.GetProperty("describedObject").GetProperty("name").GetString() ?? "", Value: Read(i)))
+        return Items(list, "custom")
+            .Select(i => (Name: i.GetProperty("describedObject").GetProperty("name").GetString() ?? "", Value: Read(i)))
             .DistinctBy(i => i.Name).ToDictionary(i => i.Name, i => i.Value, StringComparer.Ordinal);
     }
 
@@ -64,7 +68,7 @@ public sealed class MetricsReader(KubeClient client)
         // An autoscaler can only read the metrics of its own namespace.
         var path = resource == "namespaces" ? $"namespaces/{ns}/metrics" : $"namespaces/{ns}/{resource}/{name}";
         using var list = await CustomAsync($"{path}/{Uri.EscapeDataString(metric.Name)}", metric, null, cancellationToken);
-        return Read(Items(list)[0]).Milli;
+        return Read(Items(list, "custom")[0]).Milli;
     }
 
     /// <summary>The sum of an external metric, in thousandths.</summary>
@@ -74,7 +78,7 @@ public sealed class MetricsReader(KubeClient client)
         var path = $"/apis/external.metrics.k8s.io/v1beta1/namespaces/{ns}/{Uri.EscapeDataString(metric.Name)}"
             + $"?labelSelector={SelectorOf(metric)}";
         using var list = JsonDocument.Parse(await GetAsync(path, "external metrics API", cancellationToken), ApiJson.ReadingDocuments);
-        return Items(list).Sum(i => (double)Read(i).Milli);
+        return Items(list, "external").Sum(i => (double)Read(i).Milli);
     }
 
     private async Task<JsonDocument> CustomAsync(string path, MetricIdentifier metric, string? selector,
@@ -108,10 +112,10 @@ public sealed class MetricsReader(KubeClient client)
         }
     }
 
-    private static JsonElement[] Items(JsonDocument list) =>
+    private static JsonElement[] Items(JsonDocument list, string api) =>
         list.RootElement.TryGetProperty("items", out var items) && items.GetArrayLength() > 0
             ? [.. items.EnumerateArray()]
-            : throw new MetricException("no metrics returned");
+            : throw new MetricException($"no metrics returned from {api} metrics API");
 
     private static PodMeasure Read(JsonElement item)
     {

@@ -40,7 +40,7 @@ public sealed class PodAutoscalerController : KeyedController
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
-        if (_autoscalers.Get(key) is not { IsBeingDeleted: false, Spec: { ScaleTargetRef: not null } spec } autoscaler)
+        if (_autoscalers.Get(key) is not { Spec: { ScaleTargetRef: not null } spec } autoscaler)
         {
             _histories.TryRemove(key, out _);
             _selectors.TryRemove(key, out _);
@@ -50,8 +50,7 @@ public sealed class PodAutoscalerController : KeyedController
         {
             var round = new Round(autoscaler, spec, autoscaler.Status ?? new HorizontalPodAutoscalerStatus());
             var status = await ScaleAsync(key, round, cancellationToken);
-            if (!Statuses.Same(round.Status, status))
-                await Client.Resource<HorizontalPodAutoscaler>().UpdateStatusAsync(autoscaler with { Status = status }, cancellationToken);
+            if (!Statuses.Same(round.Status, status)) await WriteStatusAsync(round, status, cancellationToken);
         }
         catch (StatusException e) when (e.IsConflict || e.IsNotFound)
         {
@@ -63,6 +62,19 @@ public sealed class PodAutoscalerController : KeyedController
         }
     }
 
+    private async Task WriteStatusAsync(Round round, HorizontalPodAutoscalerStatus status, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Client.Resource<HorizontalPodAutoscaler>()
+                .UpdateStatusAsync(round.Autoscaler with { Status = status }, cancellationToken);
+        }
+        catch (StatusException e)
+        {
+            Warn(round, "FailedUpdateStatus", e.Message);
+        }
+    }
+
     private sealed record Round(HorizontalPodAutoscaler Autoscaler, HorizontalPodAutoscalerSpec Spec, HorizontalPodAutoscalerStatus Status);
 
     private static bool HaveSameSpec(HorizontalPodAutoscaler old, HorizontalPodAutoscaler now) =>
@@ -71,7 +83,7 @@ public sealed class PodAutoscalerController : KeyedController
     /// <summary>With a slow server, a round can take minutes. It must not continue for an autoscaler that was changed or deleted.</summary>
     private void ThrowIfOutdated(Round round)
     {
-        if (_autoscalers.Get(round.Autoscaler.Key) is not { IsBeingDeleted: false } now || now.Uid != round.Autoscaler.Uid
+        if (_autoscalers.Get(round.Autoscaler.Key) is not { } now || now.Uid != round.Autoscaler.Uid
             || !HaveSameSpec(round.Autoscaler, now))
             throw ApiErrors.Conflict(new GroupResource("autoscaling", "horizontalpodautoscalers"), round.Autoscaler.Name);
     }
@@ -86,15 +98,13 @@ public sealed class PodAutoscalerController : KeyedController
         }
         catch (Exception e) when (e is StatusException or HttpRequestException or JsonException)
         {
-            _selectors.TryRemove(key, out _);
             Warn(round, "FailedGetScale", e.Message);
             return round.Status.With(AutoscalerStatus.AbleToScale, false,
                 new Reason("FailedGetScale", $"the HPA controller was unable to get the target's current scale: {e.Message}"), Now);
         }
         var current = scale.Spec?.Replicas ?? 0;
-        if (current == 0 || string.IsNullOrEmpty(scale.Status?.Selector)) _selectors.TryRemove(key, out _);
         _histories.TryAdd(key, ScalingHistory.Start(current, SteadyNow));
-        var status = (round.Status with { CurrentReplicas = current }).With(AutoscalerStatus.AbleToScale, true,
+        var status = (round.Status with { CurrentReplicas = current, CurrentMetrics = null }).With(AutoscalerStatus.AbleToScale, true,
             new Reason("SucceededGetScale", "the HPA controller was able to get the target's current scale"), Now);
         var min = round.Spec.MinReplicas ?? 1;
         if (current == 0 && min > 0)
@@ -115,16 +125,13 @@ public sealed class PodAutoscalerController : KeyedController
     {
         var current = scale.Spec?.Replicas ?? 0;
         if (SelectorOf(round, scale, out var invalid) is not { } selector)
-        {
-            _selectors.TryRemove(key, out _);
             return status.With(AutoscalerStatus.ScalingActive, false, new Reason("InvalidSelector", invalid), Now);
-        }
         _selectors[key] = selector;
         var target = new ScaledTarget(round.Autoscaler.Namespace, current, scale.Status!.Replicas, scale.Status.Selector!,
             [.. _pods.InNamespace(round.Autoscaler.Namespace).Where(p => MeasuredPods.IsReplica(p, selector))]);
         if (Ambiguity(round.Autoscaler, target) is { } problem)
         {
-            Warn(round, "AmbiguousSelector", problem);
+            RefuseSelector(round, "AmbiguousSelector", problem);
             return status.With(AutoscalerStatus.ScalingActive, false, new Reason("AmbiguousSelector", problem), Now);
         }
         var (wanted, metrics, active) = await EvaluateAsync(round, target, cancellationToken);
@@ -138,8 +145,13 @@ public sealed class PodAutoscalerController : KeyedController
         status = status.With(AutoscalerStatus.AbleToScale, true, limited.Stabilization, Now)
             .With(AutoscalerStatus.ScalingLimited, limited.IsLimited, limited.Limit, Now);
         if (limited.Replicas == current) return status with { DesiredReplicas = current };
-        return await RescaleAsync(key, round, scale, status, limited.Replicas,
-            limited.Replicas > current ? $"{wanted.Name} above target" : "All metrics below target", cancellationToken);
+        var reason = wanted.Replicas.CompareTo(current) switch
+        {
+            > 0 => $"{wanted.Name} above target",
+            < 0 => "All metrics below target",
+            _ => "",
+        };
+        return await RescaleAsync(key, round, scale, status, limited.Replicas, reason, cancellationToken);
     }
 
     /// <summary>Records a warning event and returns null if the scale has no valid selector.</summary>
@@ -149,12 +161,12 @@ public sealed class PodAutoscalerController : KeyedController
         try
         {
             if (scale.Status?.Selector is { Length: > 0 } text) return Selector.Parse(text);
-            Warn(round, "SelectorRequired", "selector is required");
+            RefuseSelector(round, "SelectorRequired", "selector is required");
         }
         catch (FormatException e)
         {
             problem = $"couldn't convert selector into a corresponding internal selector object: {LongText.Shorten(e.Message)}";
-            Warn(round, "InvalidSelector", problem);
+            RefuseSelector(round, "InvalidSelector", problem);
         }
         return null;
     }
@@ -162,10 +174,16 @@ public sealed class PodAutoscalerController : KeyedController
     /// <summary>Autoscalers of the same pods would undo each other's work, so none of them follows its metrics.</summary>
     private string? Ambiguity(HorizontalPodAutoscaler autoscaler, ScaledTarget target)
     {
-        var rival = _autoscalers.InNamespace(autoscaler.Namespace).Where(a => a.Name != autoscaler.Name
-            && _selectors.TryGetValue(a.Key, out var selector) && target.Pods.Any(p => MeasuredPods.IsReplica(p, selector)))
-            .Select(a => a.Key).Min(StringComparer.Ordinal);
-        return rival is null ? null : $"pods by selector {target.Selector} are controlled by multiple HPAs: [{autoscaler.Key} {rival}]";
+        var all = _autoscalers.InNamespace(autoscaler.Namespace)
+            .Where(a => _selectors.TryGetValue(a.Key, out var selector) && target.Pods.Any(p => MeasuredPods.IsReplica(p, selector)))
+            .Select(a => a.Key).Order(StringComparer.Ordinal).ToList();
+        return all.Count < 2 ? null : $"pods by selector {target.Selector} are controlled by multiple HPAs: [{string.Join(' ', all)}]";
+    }
+
+    private void RefuseSelector(Round round, string reason, string message)
+    {
+        Warn(round, reason, message);
+        Warn(round, "FailedComputeMetricsReplicas", message);
     }
 
     /// <summary>The highest proposal of all metrics. If some cannot be read, the others can only add replicas.</summary>
@@ -175,6 +193,7 @@ public sealed class PodAutoscalerController : KeyedController
         List<MetricProposal> proposals = [];
         List<MetricStatus> statuses = [];
         Reason? failure = null;
+        string? summary = null;
         var metrics = round.Spec.Metrics ?? [];
         foreach (var metric in metrics)
         {
@@ -185,14 +204,12 @@ public sealed class PodAutoscalerController : KeyedController
                 proposals.Add(proposal);
                 statuses.Add(proposal.Status);
             }
-            catch (Exception e)
-                when (e is MetricException or StatusException or HttpRequestException or FormatException or JsonException
-                    or InvalidOperationException or KeyNotFoundException)
+            catch (MetricException e)
             {
-                // The last ones: what another server sends may have any form.
                 var reason = $"FailedGet{metric.Type}Metric";
                 Warn(round, reason, e.Message);
                 failure ??= new Reason(reason, $"the HPA was unable to compute the replica count: {e.Message}");
+                summary ??= MetricEvaluation.Summary(metric, e);
                 statuses.Add(new MetricStatus { Type = "" }); // as many as there are metrics
             }
         }
@@ -201,7 +218,7 @@ public sealed class PodAutoscalerController : KeyedController
             return (highest, statuses, new Reason("ValidMetricFound",
                 $"the HPA was able to successfully calculate a replica count from {highest.Name}"));
         Warn(round, "FailedComputeMetricsReplicas",
-            $"invalid metrics ({metrics.Count - proposals.Count} invalid out of {metrics.Count}), first error is: {failure?.Message}");
+            $"invalid metrics ({metrics.Count - proposals.Count} invalid out of {metrics.Count}), first error is: {summary}");
         return (null, statuses, failure ?? new Reason("InvalidMetricSourceType", "the HPA has no metrics"));
     }
 
@@ -221,7 +238,7 @@ public sealed class PodAutoscalerController : KeyedController
                 new Reason("FailedUpdateScale", $"the HPA controller was unable to update the target scale: {e.Message}"), Now);
         }
         Events.Event(round.Autoscaler, "Normal", "SuccessfulRescale", $"New size: {replicas}; reason: {reason}");
-        _histories[key] = _histories[key].Change(scale.Spec?.Replicas ?? 0, replicas, SteadyNow);
+        if (round.Spec.Behavior is not null) _histories[key] = _histories[key].Change(scale.Spec?.Replicas ?? 0, replicas, SteadyNow);
         return (status with { DesiredReplicas = replicas, LastScaleTime = new Time(Now) }).With(AutoscalerStatus.AbleToScale, true,
             new Reason("SucceededRescale", $"the HPA controller was able to update the target scale to {replicas}"), Now);
     }

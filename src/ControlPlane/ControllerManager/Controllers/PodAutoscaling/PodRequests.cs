@@ -16,7 +16,13 @@ public static class PodRequests
 
     private static long Of(Pod pod, string resource, string? container)
     {
-        if (container is null && pod.Spec?.Resources?.Requests?.TryGetValue(resource, out var ofPod) == true) return ofPod.MilliValue;
+        if (container is null && pod.Spec?.Resources?.Requests is { Count: > 0 })
+        {
+            return PodResources.Requests(pod with { Status = null }).TryGetValue(resource, out var ofPod)
+                ? ofPod.MilliValue
+                : throw new MetricException($"missing pod-level request for {resource} in Pod {pod.Name}");
+        }
+
         var containers = (pod.Spec?.LongRunningContainers() ?? []).Where(c => container is null || c.Name == container).ToList();
         if (containers.Count == 0) throw new MetricException($"container {container} not found in Pod {pod.Name}");
         return containers.Aggregate(Quantity.Zero, (sum, c) => PodResources.RequestsOf(c).TryGetValue(resource, out var request)

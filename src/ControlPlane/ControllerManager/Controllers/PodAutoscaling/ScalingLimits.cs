@@ -22,7 +22,7 @@ public sealed class ScalingLimits(HorizontalPodAutoscalerSpec spec, TimeSpan dow
     {
         var stable = Stabilize(current, desired);
         var stabilization = stable == desired ? new Reason("ReadyForNewScale", "recommended size matches current size")
-            : desired >= current
+            : desired >= current && spec.Behavior is not null
                 ? new Reason("ScaleUpStabilized",
                     "recent recommendations were lower than current one, applying the lowest recent recommendation")
                 : new Reason("ScaleDownStabilized",
@@ -37,13 +37,18 @@ public sealed class ScalingLimits(HorizontalPodAutoscalerSpec spec, TimeSpan dow
 
     private int Stabilize(int current, int desired)
     {
+        // Without a behavior, the highest recent recommendation counts even if it is above the current number.
+        if (spec.Behavior is null) return Recommended(downscaleStabilization, desired).Max();
         var isUp = desired >= current;
         var window = isUp
-            ? TimeSpan.FromSeconds(spec.Behavior?.ScaleUp?.StabilizationWindowSeconds ?? 0)
-            : spec.Behavior?.ScaleDown?.StabilizationWindowSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : downscaleStabilization;
-        var recent = history.Recommendations.Where(r => now - r.Time < window).Select(r => r.Replicas).Append(desired);
+            ? TimeSpan.FromSeconds(spec.Behavior.ScaleUp?.StabilizationWindowSeconds ?? 0)
+            : spec.Behavior.ScaleDown?.StabilizationWindowSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : downscaleStabilization;
+        var recent = Recommended(window, desired);
         return isUp ? Math.Max(current, recent.Min()) : Math.Min(current, recent.Max());
     }
+
+    private IEnumerable<int> Recommended(TimeSpan window, int desired) =>
+        history.Recommendations.Where(r => now - r.Time < window).Select(r => r.Replicas).Append(desired);
 
     private (int Replicas, Reason Limit) LimitUp(int current, int desired)
     {

@@ -86,7 +86,7 @@ public sealed class LargeResponseTests
         Assert.Equal(HttpRequestError.ConfigurationLimitExceeded, refused.HttpRequestError);
     }
 
-    private static KubeClient Client(string body, HttpStatusCode code) => KubeClient.FromConfig(
+    internal static KubeClient Client(string body, HttpStatusCode code) => KubeClient.FromConfig(
         new ClientConfig { Server = new Uri("http://cluster") }, new KubeClientOptions { Handler = new FixedResponse(body, code) });
 
     private static KubeClient Client(int values) => KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://cluster") },

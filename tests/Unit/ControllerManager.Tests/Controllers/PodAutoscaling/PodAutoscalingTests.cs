@@ -58,6 +58,14 @@ public sealed class PodAutoscalingTests
         Assert.Equal((5, "ScaleDownStabilized"), (limited.Replicas, limited.Stabilization.Name));
     }
 
+    [Fact]
+    public void Without_a_behavior_replicas_keep_growing_toward_a_peak_that_has_passed()
+    {
+        var history = ScalingHistory.Start(2, Now.AddSeconds(-20)).Recommend(20, Now.AddSeconds(-15));
+        var limited = new ScalingLimits(Spec(null), TimeSpan.FromMinutes(5), history, Now).Apply(4, 4);
+        Assert.Equal((8, "ScaleDownStabilized", "ScaleUpLimit"), (limited.Replicas, limited.Stabilization.Name, limited.Limit.Name));
+    }
+
     [Theory]
     [InlineData("Max", 4, "ScaleDownLimit")] // 50 % of the 8 at the beginning of the minute
     [InlineData("Min", 6, "ScaleDownLimit")] // 1 pod, but 2 are gone already
