@@ -4,11 +4,13 @@ using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ControllerManager.Controllers.DaemonSets;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
@@ -34,6 +36,7 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
     private readonly Dictionary<string, string> _revisions = new(StringComparer.Ordinal);
     private readonly HashSet<string> _namespaces = new(StringComparer.Ordinal);
     private readonly Dictionary<string, PodSpec> _priorities = new(StringComparer.Ordinal);
+    private readonly List<PodDisruptionBudget> _budgets = [];
     private uint _addresses;
 
     /// <param name="documents">Pods come last.</param>
@@ -75,6 +78,7 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
     /// <summary>Without their variables, the templates of old ReplicaSets could pass for the current one.</summary>
     private bool IsWanted(string? kind, ApiObject copied) => kind switch
     {
+        "Pod" when copied.As<Pod>() is { IsTerminal: true } ended => BreaksBudget(ended),
         "Pod" => copied.As<Pod>() is { IsTerminal: false, Spec: { } spec } pod && (spec.NodeName is not { Length: > 0 } name
             ? !pod.IsBeingDeleted
             : _nodes.TryGetValue(name, out var node) && !(pod.IsBeingDeleted && node.IsReady)),
@@ -83,6 +87,12 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
         "Service" => copied.As<Service>().Spec?.Selector is { Count: > 0 },
         _ => true,
     };
+
+    /// <summary>A budget that counts replicas allows no eviction while it selects a pod whose controller has no scale, even a pod that has
+    /// finished. No other finished pod matters.</summary>
+    private bool BreaksBudget(Pod ended) => ended is { IsBeingDeleted: false, ControllerRef.Kind: "Job" or "DaemonSet" }
+        && _budgets.Exists(b =>
+            b.Namespace == ended.Namespace && DisruptionPlan.NeedsScale(b) && Selector.From(b.Spec?.Selector).Matches(ended.Labels));
 
     /// <summary>An observed generation is removed, so that it shows when the controller has seen the object.</summary>
     private IKubeObject? Adapt(string? kind, ApiObject copied) => kind switch
@@ -110,13 +120,20 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
         },
         "Job" when copied.As<Job>() is { Spec: { } spec } owner =>
             owner with { Spec = spec with { Template = Takeover.Template(spec.Template), ActiveDeadlineSeconds = null } },
-        "PodDisruptionBudget" => copied.As<PodDisruptionBudget>() with { Status = new() },
+        "PodDisruptionBudget" => Adapt(copied.As<PodDisruptionBudget>()),
         "StorageClass" => Takeover.Class(copied.As<StorageClass>()),
         "Service" => Takeover.Service(copied.As<Service>()),
         _ => null,
     };
 
     private KubeNode Adapt(KubeNode node) => _nodes[node.Name] = Takeover.Node(node, node.InternalIPs.FirstOrDefault() ?? NewAddress());
+
+    /// <summary>Its condition shows when the controller has seen it. After a failure, the controller sets no observed generation.</summary>
+    private PodDisruptionBudget Adapt(PodDisruptionBudget budget)
+    {
+        _budgets.Add(budget);
+        return budget with { Status = new() { ObservedGeneration = budget.Metadata?.Generation } };
+    }
 
     /// <summary>ControllerRevisions are not copied, so all pods of a set count as up to date.</summary>
     private PodTemplateSpec Revise(IKubeObject owner, PodTemplateSpec? copied)
@@ -128,6 +145,8 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
 
     private Pod Adapt(Pod copied)
     {
+        // Without a node, a finished pod is seen only by its budget.
+        if (copied.IsTerminal) return copied with { Spec = copied.Spec! with { NodeName = null } };
         if (copied.Spec!.PriorityClassName is { Length: > 0 } priority) _priorities[priority] = copied.Spec;
         var pod = Takeover.Pod(copied);
         if (_revisions.TryGetValue(pod.ControllerRef?.Uid ?? "", out var hash))

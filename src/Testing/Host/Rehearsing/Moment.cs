@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
@@ -57,7 +58,7 @@ internal sealed class Moment
         var volumes = (await store.ListAsync<PersistentVolume>(cancellationToken)).ToDictionary(v => v.Name, StringComparer.Ordinal);
         return new Moment
         {
-            Pods = await store.ListAsync<Pod>(cancellationToken),
+            Pods = (await store.ListAsync<Pod>(cancellationToken)).FindAll(pod => !IsOnlyForBudgets(pod)),
             Nodes = (await store.ListAsync<KubeNode>(cancellationToken)).ToDictionary(node => node.Name, StringComparer.Ordinal),
             Owners = owners.DistinctBy(owner => owner.Uid).ToDictionary(owner => owner.Uid, StringComparer.Ordinal),
             Budgets = await store.ListAsync<PodDisruptionBudget>(cancellationToken),
@@ -108,10 +109,12 @@ internal sealed class Moment
             .. Pods.Where(IsOutstanding),
             .. Nodes.Values.Where(AwaitsTaint),
             .. Owners.Values.Where(owner => !owner.IsBeingDeleted && IsOutstanding(owner, owned[owner.Uid])),
-            .. Budgets.Where(budget => IsUnseen(budget, budget.Status?.ObservedGeneration) || LagsBehind(budget)),
+            .. Budgets.Where(budget => budget.Status?.Conditions is not { Count: > 0 } || LagsBehind(budget)),
         ];
         return waiting.Select(o => o.Uid);
     }
+
+    private static bool IsOnlyForBudgets(Pod pod) => pod.IsTerminal && NodeOf(pod).Length == 0;
 
     private static bool IsUnseen(IKubeObject changed, long? observed) => (observed ?? 0) < changed.Metadata?.Generation;
 
@@ -132,14 +135,14 @@ internal sealed class Moment
     private bool LagsBehind(PodDisruptionBudget budget) => budget is { Status.DisruptionsAllowed: 0, Spec.Selector: { } selector }
         && Selector.From(selector) is var selects
         && Pods.Count(pod => pod.Namespace == budget.Namespace && selects.Matches(pod.Labels) && Serves(pod)) > budget.Status.CurrentHealthy
-        && budget.Status.ExpectedPods > 0;
+        && budget.Status.ExpectedPods > 0 && DisruptionPlan.FailureOf(budget) is null;
 
     private bool AwaitsTaint(KubeNode node) => Takeover.IsDead(node) && !NodeTaintPlan.HasNoExecute(node)
         && !EvictionPace.AllZonesAreDown(Nodes.Values) && !EvictionPace.For(node, Nodes.Values, new()).Stopped;
 
     private bool IsOutstanding(Pod pod) =>
         IsUnplaced(pod) ? pod.Condition("PodScheduled") is null || pod.Status?.NominatedNodeName is { Length: > 0 }
-        : IsOnDeadNode(pod) ? pod.IsReady
+        : IsOnDeadNode(pod) ? pod.IsReady && NodeConditionPlan.IsMarkedSilent(Nodes[NodeOf(pod)])
         : pod.IsBeingDeleted ? !pod.IsTerminal || pod.GracePeriodSeconds > 0
         : !pod.IsTerminal && !pod.IsReady && !pod.Annotations.ContainsKey(Takeover.NeverReady);
 }

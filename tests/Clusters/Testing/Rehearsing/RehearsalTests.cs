@@ -130,6 +130,22 @@ public sealed class RehearsalTests
     }
 
     [Fact]
+    public async Task The_finished_pod_of_a_job_under_a_budget_blocks_the_drain()
+    {
+        var budget = Budget.Replace("minAvailable", "maxUnavailable", StringComparison.Ordinal);
+        var dump = new Dump().Set("ReplicaSet", "safe", "n1 n2").Add(budget).Add("""
+            {apiVersion: v1, kind: Pod, spec: {nodeName: n3, containers: [{name: main, image: app}]}, status: {phase: Succeeded},
+             metadata: {name: migration, namespace: shop, labels: {app: safe},
+              ownerReferences: [{apiVersion: batch/v1, kind: Job, name: migration, uid: migration, controller: true}]} }
+            """);
+
+        var verdict = Assert.Single(await dump.RehearseAsync("n1", isDrain: true)).Value;
+
+        Assert.Equal(Harm.BlocksDrain, verdict.Harm);
+        Assert.Contains("jobs.batch does not implement the scale subresource", verdict.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_pod_that_recovers_in_a_drain_does_not_hide_one_that_waits_for_its_node()
     {
         var dump = new Dump().Set("ReplicaSet", "tied", "n1", "nodeSelector: {kubernetes.io/hostname: n1}, " + Dump.Spec())

@@ -126,6 +126,20 @@ public sealed class PodLifecycleTests
     }
 
     [Fact]
+    public async Task The_refusal_of_an_eviction_tells_why_the_budget_has_failed()
+    {
+        const string Failed =
+            """ "conditions": [{"type": "DisruptionAllowed", "status": "False", "reason": "SyncFailed", "message": "m"}], """;
+        string budget = Budget(allowed: 0).Replace("\"expectedPods\"", Failed + "\"expectedPods\"", StringComparison.Ordinal);
+        _objects.With("", "pods", Pod("n1", "Running", ready: true)).With("policy", "poddisruptionbudgets", budget);
+
+        StatusException refused = await Assert.ThrowsAsync<StatusException>(EvictAsync);
+
+        Assert.Equal("The disruption budget b does not allow evicting pods currently because it failed sync: m",
+            refused.Status.Details!.Causes![0].Message);
+    }
+
+    [Fact]
     public async Task A_pod_that_is_not_ready_may_go_while_enough_others_are()
     {
         _objects.With("", "pods", Pod("n1", "Running")).With("policy", "poddisruptionbudgets", Budget(allowed: 0));

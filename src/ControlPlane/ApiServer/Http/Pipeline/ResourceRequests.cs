@@ -71,7 +71,10 @@ public sealed class ResourceRequests(
         if (e.Aggregated is not null)
             return;
         ResourceDescriptor resource = Check(e.Resource, e.Info);
-        if (RequestVerbs.IsWrite(e.Verb) && resource.Subresource(e.Info.Subresource)?.Type.Connects != true)
+        SubresourceDescriptor? subresource = resource.Subresource(e.Info.Subresource);
+        // A verb that is not served gets 405, whatever its options are.
+        bool isServed = (subresource?.Verbs ?? resource.Verbs).Contains(e.Verb, StringComparer.Ordinal);
+        if (RequestVerbs.IsWrite(e.Verb) && subresource?.Type.Connects != true && isServed)
             e.Query = WriteQuery.Read(e.Http.Request.Query, OptionsKind(e.Verb), IsApply(e.Http.Request));
         e.Context = Context(e.Http, e.Info, e.User, e.Verb, resource, e.Query);
         e.Context.Trace = e.Trace;

@@ -59,14 +59,15 @@ public sealed partial class DisruptionController : KeyedController
         var selector = Selector.From(budget.Spec?.Selector);
         var pods = _pods.InNamespace(budget.Namespace).Where(p => selector.Matches(p.Labels)).ToList();
         if (pods.Count == 0) Events.Event(budget, "Normal", "NoPods", "No matching pods found");
-        pods.RemoveAll(p => p.IsTerminal);
-        foreach (var pod in DisruptionPlan.NotDeleted(budget, pods, Now))
-            Events.Event(pod, "Warning", "NotDeleted", $"Pod was expected by PDB {budget.Key} to be deleted but it wasn't");
         PodDisruptionBudgetStatus status;
         try
         {
             var expected = DisruptionPlan.NeedsScale(budget) ? await ExpectedAsync(budget, pods, cancellationToken) : pods.Count;
             status = DisruptionPlan.Status(budget, pods, expected, Now);
+            // Kubernetes' message names the namespace twice.
+            foreach (var pod in DisruptionPlan.NotDeleted(budget, pods, Now))
+                Events.Event(pod, "Warning", "NotDeleted",
+                    $"Pod was expected by PDB {pod.Namespace}/{pod.Namespace} to be deleted but it wasn't");
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
@@ -74,11 +75,11 @@ public sealed partial class DisruptionController : KeyedController
             // Whatever has failed, the old status must not go on allowing evictions.
             Events.Event(budget, "Warning", "CalculateExpectedPodCountFailed",
                 $"Failed to calculate the number of expected pods: {e.Message}");
-            status = DisruptionPlan.Failed(budget, pods, e.Message, Now);
+            status = DisruptionPlan.Failed(budget, e.Message, Now);
         }
         if (!Statuses.Same(budget.Status, status))
             await Client.Resource<PodDisruptionBudget>().UpdateStatusAsync(budget with { Status = status }, cancellationToken);
-        if (status.DisruptedPods is { Count: > 0 } waiting)
+        if (status.DisruptedPods is { Count: > 0 } waiting && DisruptionPlan.FailureOf(budget with { Status = status }) is null)
             EnqueueAt(key, waiting.Values.Min().Value.Plus(DisruptionPlan.EvictionTimeout));
     }
 
@@ -87,15 +88,18 @@ public sealed partial class DisruptionController : KeyedController
     /// <exception cref="StatusException">A controller does not exist, or has no scale.</exception>
     private async Task<int> ExpectedAsync(PodDisruptionBudget budget, List<Pod> pods, CancellationToken cancellationToken)
     {
-        if (pods.Exists(p => p.ControllerRef is null))
-            Events.Event(budget, "Warning", "UnmanagedPods", "Pods selected by this PodDisruptionBudget were found to be unmanaged. "
-                + "To account for these pods please set \".spec.minAvailable\" field of the PDB to an integer value.");
         var scales = new Dictionary<string, int>(StringComparer.Ordinal);
-        foreach (var owner in pods.Select(p => p.ControllerRef).OfType<OwnerReference>().DistinctBy(o => o.Uid))
+        var owned = pods.Where(p => p.ControllerRef is not null).OrderBy(p => p.Name, StringComparer.Ordinal);
+        foreach (var pod in owned.DistinctBy(p => p.ControllerRef!.Uid))
         {
-            var (uid, replicas) = CachedScale(budget.Namespace, owner) ?? await ReadScaleAsync(budget, owner, cancellationToken);
+            var (uid, replicas) = CachedScale(budget.Namespace, pod.ControllerRef!) ?? await ReadScaleAsync(budget, pod, cancellationToken);
             scales[uid] = replicas;
         }
+        if (pods.Exists(p => p.ControllerRef is null))
+            Events.Event(budget, "Warning", "UnmanagedPods",
+                $"Pods selected by this PodDisruptionBudget (selector: {GoText.Of(budget.Spec?.Selector)}) were found to be unmanaged. "
+                + "As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. "
+                + "To account for these pods please set \".spec.minAvailable\" field of the PDB to an integer value.");
         return (int)Math.Min(scales.Values.Sum(replicas => (long)replicas), int.MaxValue);
     }
 
@@ -110,27 +114,40 @@ public sealed partial class DisruptionController : KeyedController
         where T : class, IKubeObject =>
         owner is not null && objects.Get(ns, owner.Name) is { } found && found.Uid == owner.Uid ? found : null;
 
-    private async Task<(string Uid, int Replicas)> ReadScaleAsync(PodDisruptionBudget budget, OwnerReference owner,
-        CancellationToken cancellationToken)
+    private async Task<(string Uid, int Replicas)> ReadScaleAsync(PodDisruptionBudget budget, Pod pod, CancellationToken cancellationToken)
     {
         EnqueueAfter(budget.Key, ScaleRefreshInterval);
-        var target = new ScaleTargetReference { ApiVersion = owner.ApiVersion, Kind = owner.Kind, Name = owner.Name };
+        var owner = pod.ControllerRef!;
         using var timeout = new CancellationTokenSource(ScaleTimeout, _time);
         using var limited = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            var scale = await _scales.GetAsync(budget.Namespace, target, limited.Token);
-            if (scale.Metadata?.Uid == owner.Uid) return (owner.Uid, scale.Spec?.Replicas ?? 0);
-        }
-        catch (StatusException e) when (e.IsNotFound)
-        {
-            // The server answers alike for a missing object and a missing subresource.
+            var scale = await FindScaleAsync(budget.Namespace, owner, limited.Token);
+            return scale is not null && scale.Metadata?.Uid == owner.Uid
+                ? (owner.Uid, scale.Spec?.Replicas ?? 0)
+                : throw ApiErrors.BadRequest($"found no controllers for pod \"{pod.Name}\"");
         }
         catch (OperationCanceledException e) when (timeout.IsCancellationRequested)
         {
             throw new HttpRequestException($"timed out reading the scale of {owner.Kind} \"{owner.Name}\"", e);
         }
-        throw ApiErrors.BadRequest($"{owner.Kind} \"{owner.Name}\" does not exist, or does not implement the scale subresource");
+    }
+
+    /// <returns>Null if the owner does not exist.</returns>
+    private async Task<Scale?> FindScaleAsync(string ns, OwnerReference owner, CancellationToken cancellationToken)
+    {
+        var target = new ScaleTargetReference { ApiVersion = owner.ApiVersion, Kind = owner.Kind, Name = owner.Name };
+        var resource = await _scales.ResourceTypeOfAsync(target, cancellationToken)
+            ?? throw ApiErrors.BadRequest($"no matches for kind \"{owner.Kind}\" in version \"{owner.ApiVersion}\"");
+        try
+        {
+            return await _scales.GetAsync(ns, target, cancellationToken);
+        }
+        catch (StatusException e) when (e.IsNotFound)
+        {
+            if (await _scales.HasScaleAsync(resource, cancellationToken)) return null;
+            throw ApiErrors.BadRequest($"{resource.GroupResource} does not implement the scale subresource");
+        }
     }
 
     private ILister<T> WatchScales<T>()
@@ -173,10 +190,12 @@ public sealed partial class DisruptionController : KeyedController
     private async Task CheckPodAsync(string key, CancellationToken cancellationToken)
     {
         await ResetIfStaleAsync(key, cancellationToken);
-        if (_pods.Get(key[PodPrefix.Length..]) is { IsActive: true } pod
-            && _budgets.InNamespace(pod.Namespace).Count(b => Selector.From(b.Spec?.Selector).Matches(pod.Labels)) > 1)
-            Events.Event(pod, "Warning", "MultiplePodDisruptionBudgets",
-                $"Pod \"{pod.Namespace}\"/\"{pod.Name}\" matches multiple PodDisruptionBudgets.");
+        if (_pods.Get(key[PodPrefix.Length..]) is not { } pod) return;
+        var budgets = _budgets.InNamespace(pod.Namespace).Where(b => Selector.From(b.Spec?.Selector).Matches(pod.Labels)).ToList();
+        if (budgets.Count < 2) return;
+        var first = budgets.Select(b => b.Name).Min(StringComparer.Ordinal);
+        Events.Event(pod, "Warning", "MultiplePodDisruptionBudgets",
+            $"Pod \"{pod.Namespace}\"/\"{pod.Name}\" matches multiple PodDisruptionBudgets.  Chose \"{first}\" arbitrarily.");
     }
 
     /// <returns>The number of budgets that may select the pod.</returns>

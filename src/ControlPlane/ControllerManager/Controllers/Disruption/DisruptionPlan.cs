@@ -34,7 +34,7 @@ public static class DisruptionPlan
             DesiredHealthy = desired,
             ExpectedPods = expected,
             DisruptionsAllowed = allowed,
-            Conditions = [DisruptionAllowed.Of(budget, allowed, now)],
+            Conditions = With(budget, DisruptionAllowed.Of(budget, allowed, now)),
         };
     }
 
@@ -48,16 +48,26 @@ public static class DisruptionPlan
     public static bool NeedsScale(PodDisruptionBudget budget) =>
         budget.Spec is { MaxUnavailable: not null } or { MinAvailable.Text: not null };
 
-    /// <summary>No disruption is allowed while that number is unknown. The first message is kept: each write causes another attempt, and
-    /// a server may send a different message every time.</summary>
-    public static PodDisruptionBudgetStatus Failed(PodDisruptionBudget budget, IReadOnlyCollection<Pod> pods, string problem,
-        DateTimeOffset now)
+    /// <summary>No disruption is allowed while that number is unknown. The counts stay as they were.</summary>
+    public static PodDisruptionBudgetStatus Failed(PodDisruptionBudget budget, string problem, DateTimeOffset now)
     {
-        var message = FailureOf(budget)?.Message ?? LongText.Shorten(problem);
-        var condition = DisruptionAllowed.Of(budget, 0, now) with { Reason = "SyncFailed", Message = message };
-        return Status(budget, pods, 0, now) with { Conditions = [condition] };
+        var status = budget.Status ?? new PodDisruptionBudgetStatus();
+        var condition = DisruptionAllowed.Of(budget, 0, now) with
+        {
+            Reason = "SyncFailed",
+            Message = LongText.Shorten(problem),
+            ObservedGeneration = status.ObservedGeneration,
+        };
+        return status with { DisruptionsAllowed = 0, Conditions = With(budget, condition) };
     }
 
     public static Condition? FailureOf(PodDisruptionBudget budget) =>
         budget.Status?.Conditions?.FirstOrDefault(c => c.Reason == "SyncFailed");
+
+    private static Condition[] With(PodDisruptionBudget budget, Condition condition)
+    {
+        var all = budget.Status?.Conditions ?? [];
+        if (all.All(c => c.Type != condition.Type)) return [.. all, condition];
+        return [.. all.Select(c => c.Type == condition.Type ? condition : c)];
+    }
 }

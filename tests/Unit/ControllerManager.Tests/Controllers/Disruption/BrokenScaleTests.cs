@@ -88,13 +88,18 @@ public sealed class BrokenScaleTests
 
     [Fact]
     public void The_message_of_a_budget_fits_into_its_condition() =>
-        Assert.InRange(DisruptionPlan.Failed(Budget, [], new string('x', 100_000), Now).Conditions![0].Message.Length, 1, 10_000);
+        Assert.InRange(DisruptionPlan.Failed(Budget, new string('x', 100_000), Now).Conditions![0].Message.Length, 1, 10_000);
 
     [Fact]
-    public void Another_error_message_does_not_change_the_status_of_a_budget()
+    public void A_failure_keeps_the_counts_and_the_observed_generation()
     {
-        var first = DisruptionPlan.Failed(Budget, [], "request 1 failed", Now);
-        Assert.True(Statuses.Same(first, DisruptionPlan.Failed(Budget with { Status = first }, [], "request 2 failed", Now)));
+        var known = new PodDisruptionBudgetStatus { CurrentHealthy = 3, DesiredHealthy = 2, ExpectedPods = 3, DisruptionsAllowed = 1 };
+        var first = DisruptionPlan.Failed(Budget with { Status = known }, "first", Now);
+
+        var second = DisruptionPlan.Failed(Budget with { Status = first }, "second", Now);
+
+        Assert.Equal(known with { DisruptionsAllowed = 0 }, second with { Conditions = null });
+        Assert.Equal("second", Assert.Single(second.Conditions!).Message);
     }
 
     [Fact]

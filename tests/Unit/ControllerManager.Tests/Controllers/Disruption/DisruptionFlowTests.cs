@@ -111,4 +111,34 @@ public sealed class DisruptionFlowTests
 
         await world.Api.UntilAsync(() => !world.All<Node>().Any(NodeTaintPlan.HasNoExecute), "the removal of the taint");
     }
+
+    [Fact]
+    public async Task The_finished_pod_of_a_job_makes_a_budget_fail()
+    {
+        await using var world = new ControllerWorld(new() { Process = new() { Controllers = ["disruption-controller"] } });
+        var pod = WholePod("p", ready: false, phase: "Succeeded");
+        var job = new OwnerReference { ApiVersion = "batch/v1", Kind = "Job", Name = "j", Uid = "j", Controller = true };
+        await world.CreateAsync(pod with { Metadata = pod.Metadata! with { OwnerReferences = [job] } });
+
+        await world.CreateAsync(new PodDisruptionBudget
+        {
+            Metadata = new() { Namespace = "default", Name = "web" },
+            Spec = new() { Selector = new() { MatchLabels = App }, MaxUnavailable = 1 },
+        });
+
+        await world.UntilCachedAsync<PodDisruptionBudget>(b => b.Status?.Conditions?[0].Reason == "SyncFailed");
+    }
+
+    [Fact]
+    public async Task A_taint_marks_a_pod_that_is_being_deleted_already()
+    {
+        await using var world = new ControllerWorld();
+        var pod = WholePod("p");
+        await world.DeleteAsync(await world.CreateAsync(pod with { Metadata = pod.Metadata! with { Finalizers = ["example.com/keep"] } }));
+
+        await world.CreateAsync(
+            new Node { Metadata = new() { Name = "node-1" }, Spec = new() { Taints = [new() { Key = "k", Effect = "NoExecute" }] } });
+
+        await world.UntilCachedAsync<Pod>(p => p.Condition(DisruptionTarget.Type)?.Reason == "DeletionByTaintManager");
+    }
 }
