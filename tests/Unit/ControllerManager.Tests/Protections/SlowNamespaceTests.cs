@@ -51,7 +51,7 @@ public sealed class SlowNamespaceTests : IAsyncLifetime
     [Fact]
     public async Task The_other_pods_of_a_failed_node_are_marked()
     {
-        var down = new NodeStatus { Conditions = [new NodeCondition { Type = "Ready", Status = "False" }] };
+        var down = new NodeStatus { Conditions = [new NodeCondition { Type = "Ready", Status = "Unknown", Reason = "NodeStatusUnknown" }] };
         await _client.Resource<Node>().CreateAsync(new Node { Metadata = new() { Name = "node-1" }, Status = down }, default);
 
         await StartAsync("Running", c => new NodeLifecycleController(c, new ControllerManagerOptions()));

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -50,7 +51,16 @@ public sealed class NodeIpamController : KeyedController
             if (!_given.TryGetValue(key, out cidrs)) cidrs = Allocate(node);
         }
         var patch = new Node { Metadata = new ObjectMeta { Uid = node.Uid }, Spec = new NodeSpec { PodCIDR = cidrs[0], PodCIDRs = cidrs } };
-        await Client.Resource<Node>().PatchAsync(null, key, PatchKind.StrategicMerge, ApiJson.Serialize(patch), null, cancellationToken);
+        try
+        {
+            await Client.Resource<Node>()
+                .PatchAsync(null, key, PatchKind.StrategicMerge, ApiJson.Serialize(patch), null, cancellationToken);
+        }
+        catch (StatusException)
+        {
+            Events.Event(node, "Normal", "CIDRAssignmentFailed", $"Node {key} status is now: CIDRAssignmentFailed");
+            throw;
+        }
     }
 
     private string[] Allocate(Node node)

@@ -13,7 +13,11 @@ public sealed record EvictionPace(double NodesPerSecond)
 
     /// <summary>Nodes without these labels form one zone.</summary>
     public static (string Region, string Zone) ZoneOf(Node node) =>
-        (node.Labels.GetValueOrDefault(WellKnownLabels.Region, ""), node.Labels.GetValueOrDefault(WellKnownLabels.Zone, ""));
+        (Label(node, "region", WellKnownLabels.Region), Label(node, "zone", WellKnownLabels.Zone));
+
+    /// <summary>The deprecated label takes precedence.</summary>
+    private static string Label(Node node, string deprecated, string label) =>
+        node.Labels.GetValueOrDefault($"failure-domain.beta.kubernetes.io/{deprecated}") ?? node.Labels.GetValueOrDefault(label, "");
 
     /// <summary>Whether the node counts for the health of its zone.</summary>
     public static bool Counts(Node node) => !node.Labels.ContainsKey(ExcludeLabel);

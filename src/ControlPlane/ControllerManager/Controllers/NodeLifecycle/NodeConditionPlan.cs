@@ -13,6 +13,10 @@ public static class NodeConditionPlan
     /// <summary>A node has no Ready condition until it reports or its time for that is over.</summary>
     internal static bool IsNew(Node node) => node.Status?.Conditions?.Any(c => c.Type == "Ready") != true;
 
+    /// <summary>Whether the node's conditions say that it has stopped reporting, as opposed to reporting that it is not ready.</summary>
+    public static bool IsMarkedSilent(Node node) =>
+        node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready") is { Status: "Unknown", Reason: "NodeStatusUnknown" };
+
     /// <summary>The conditions of a node that no longer reports, or null if they are already up to date.</summary>
     public static IReadOnlyList<NodeCondition>? WhenSilent(Node node, DateTimeOffset now)
     {

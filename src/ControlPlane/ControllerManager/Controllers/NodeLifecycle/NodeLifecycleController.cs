@@ -77,9 +77,12 @@ public sealed class NodeLifecycleController : KeyedController
         {
             EnqueueAfter(key, deadline - SteadyNow);
         }
-        if (!HasFailed(node) || isSilent) _marked.TryRemove(key, out _);
-        if (HasFailed(node)) EnqueuePods(node);
+        // A kubelet that still reports knows best whether its pods are ready, even if its node is not.
+        var isMarkedSilent = NodeConditionPlan.IsMarkedSilent(node);
+        if (!isMarkedSilent || isSilent) _marked.TryRemove(key, out _);
+        if (isMarkedSilent) EnqueuePods(node);
         await TaintAsync(node, cancellationToken);
+        await _writer.WriteBetaLabelsAsync(node, cancellationToken);
     }
 
     private static bool HasFailed(Node node) => !node.IsReady && !NodeConditionPlan.IsNew(node);
@@ -134,7 +137,7 @@ public sealed class NodeLifecycleController : KeyedController
         foreach (var pod in pods.Where(p => p.IsReady && !marked.Uids.ContainsKey(p.Uid))) Queue.Add(PodPrefix + pod.Key);
     }
 
-    /// <summary>Marks a pod as not ready if its node is not ready, so that Services no longer use it.</summary>
+    /// <summary>Marks a pod as not ready if its node has stopped reporting, so that Services no longer use it.</summary>
     private async Task MarkAsync(string key, CancellationToken cancellationToken)
     {
         if (_pods.Get(key) is not { IsReady: true, Spec.NodeName: { } node } pod
@@ -180,7 +183,7 @@ public sealed class NodeLifecycleController : KeyedController
 
     private void EnqueueIfNodeNotReady(Pod pod)
     {
-        if (pod.Spec?.NodeName is { Length: > 0 } name && _nodes.Get(null, name) is { } node && !node.IsReady)
+        if (pod.Spec?.NodeName is { Length: > 0 } name && _nodes.Get(null, name) is { } node && NodeConditionPlan.IsMarkedSilent(node))
             Queue.Add(name);
     }
 

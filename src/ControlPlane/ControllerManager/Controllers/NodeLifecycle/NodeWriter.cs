@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 
@@ -40,6 +41,22 @@ internal sealed class NodeWriter(KubeClient client)
             ["spec"] = new JsonObject { ["taints"] = list },
         };
         return _nodes.PatchAsync(null, node.Name, PatchKind.Merge, patch, null, cancellationToken);
+    }
+
+    /// <summary>Copies the labels of the operating system and the architecture to their deprecated names, which old manifests select.
+    /// </summary>
+    public async Task WriteBetaLabelsAsync(Node node, CancellationToken cancellationToken)
+    {
+        var labels = new JsonObject();
+        foreach (var label in (string[])[WellKnownLabels.OperatingSystem, WellKnownLabels.Architecture])
+        {
+            var beta = "beta." + label;
+            if (node.Labels.TryGetValue(label, out var value) && node.Labels.GetValueOrDefault(beta) != value) labels[beta] = value;
+        }
+
+        if (labels.Count == 0) return;
+        var patch = new JsonObject { ["metadata"] = new JsonObject { ["uid"] = node.Uid, ["labels"] = labels } };
+        await _nodes.PatchAsync(null, node.Name, PatchKind.Merge, patch, null, cancellationToken);
     }
 
     /// <summary>Fails if the pod changed since it was read, because it may have been marked already.</summary>

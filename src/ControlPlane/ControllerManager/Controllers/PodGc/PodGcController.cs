@@ -133,7 +133,12 @@ public sealed class PodGcController : KeyedController
         var patch = new JsonObject
         {
             ["metadata"] = new JsonObject { ["uid"] = pod.Uid },
-            ["status"] = new JsonObject { ["phase"] = "Failed", ["conditions"] = conditions },
+            ["status"] = new JsonObject
+            {
+                ["phase"] = "Failed",
+                ["observedGeneration"] = pod.Metadata?.Generation,
+                ["conditions"] = conditions,
+            },
         };
         try
         {

@@ -11,7 +11,7 @@ public static class PodGcPlan
     public static IReadOnlyList<Pod> Surplus(IReadOnlyCollection<Pod> pods, int threshold)
     {
         if (threshold <= 0) return [];
-        Pod[] ended = [.. pods.Where(p => p.IsTerminal && !p.IsBeingDeleted)];
+        Pod[] ended = [.. pods.Where(p => p.IsTerminal)];
         return [.. ended.OrderByDescending(p => p.Status is { Phase: "Failed", Reason: "Evicted" })
             .ThenBy(p => p.Metadata?.CreationTimestamp?.Value)
             .ThenBy(p => p.Name, StringComparer.Ordinal)

@@ -1,5 +1,6 @@
 using System.Net;
 using MiniKube.ControlPlane.ControllerManager.Controllers.VolumeProtection;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Client.Informers;
@@ -61,8 +62,16 @@ public sealed class ServiceCidrController : KeyedController
         }
         var (known, ready) = (range.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready"), Ready(inUse, Now));
         if (known?.Status == ready.Status || (range.IsBeingDeleted && !inUse)) return;
-        await Client.Resource<ServiceCIDR>().UpdateStatusAsync(range with { Status = new ServiceCIDRStatus { Conditions = [ready] } },
-            cancellationToken);
+        try
+        {
+            await Client.Resource<ServiceCIDR>().UpdateStatusAsync(range with { Status = new ServiceCIDRStatus { Conditions = [ready] } },
+                cancellationToken);
+        }
+        catch (StatusException e) when (!inUse && !e.IsConflict)
+        {
+            Events.Event(range, "Warning", "KubernetesServiceCIDRError", "The ServiceCIDR Status can not be set to Ready=True");
+            throw;
+        }
     }
 
     /// <summary>Asks the API server before the range is given up, because the cache may not have a new address yet.</summary>

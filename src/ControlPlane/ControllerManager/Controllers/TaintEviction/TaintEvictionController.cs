@@ -11,6 +11,8 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.TaintEviction;
 /// <summary>Evicts pods that do not, or no longer, tolerate the NoExecute taints of their node. Keys are pods.</summary>
 public sealed class TaintEvictionController : KeyedController
 {
+    private const string Reason = "DeletionByTaintManager";
+
     private readonly ILister<Pod> _pods;
 
     /// <summary>By node, its NoExecute taints. Those of <c>kubectl taint</c> have no time, so the time when they were first seen
@@ -22,6 +24,9 @@ public sealed class TaintEvictionController : KeyedController
 
     /// <summary>The eviction deadlines of pods on failed nodes, by the key of the pod.</summary>
     private readonly ConcurrentDictionary<string, FailureDeadline> _failures = new(StringComparer.Ordinal);
+
+    /// <summary>The pods that wait for their eviction, by key.</summary>
+    private readonly ConcurrentDictionary<string, ObjectMeta> _waiting = new(StringComparer.Ordinal);
 
     /// <summary>A minute more than the default toleration.</summary>
     private static readonly TimeSpan MaxFailoverAge = TimeSpan.FromMinutes(6);
@@ -41,16 +46,28 @@ public sealed class TaintEvictionController : KeyedController
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         _failures.TryRemove(key, out var earlier);
-        if (_pods.Get(key) is not { IsBeingDeleted: false } pod || DeadlineOf(pod, earlier) is not { } deadline) return;
+        _waiting.TryRemove(key, out var waited);
+        if (_pods.Get(key) is not { } pod || IsEvicted(pod) || DeadlineOf(pod, earlier) is not { } deadline)
+        {
+            if (waited is not null)
+                Events.Event(new Pod { Metadata = waited }, "Normal", "TaintManagerEviction", $"Cancelling deletion of Pod {key}");
+            return;
+        }
         if (deadline > Now)
         {
+            _waiting[key] = pod.Metadata!;
             EnqueueAt(key, deadline);
             return;
         }
         Events.Event(pod, "Normal", "TaintManagerEviction", $"Marking for deletion Pod {key}");
-        var condition = DisruptionTarget.Patch(pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", Now);
+        var condition = DisruptionTarget.Patch(pod, Reason, "Taint manager: deleting due to NoExecute taint", Now);
         await DisruptedPods.DeleteAsync(Client, pod, condition, cancellationToken);
     }
+
+    /// <summary>A pod that is being deleted for another reason gets the condition too, because a Job's failure policy may look for it.
+    /// </summary>
+    private static bool IsEvicted(Pod pod) =>
+        pod.IsBeingDeleted && pod.Condition(DisruptionTarget.Type) is { Status: "True", Reason: Reason };
 
     /// <summary>A node can alternate between not ready and unreachable. Each change replaces its taint, but must not postpone the
     /// eviction.</summary>
@@ -80,7 +97,7 @@ public sealed class TaintEvictionController : KeyedController
 
     /// <summary>Null if the taint counts from when this controller first saw it. A node that failed long before the controller started,
     /// and still has its pods, was switched off with the control plane. It needs time to boot.</summary>
-    private Machinery.Api.Meta.Time? CountedFrom(Taint taint) =>
+    private Time? CountedFrom(Taint taint) =>
         taint.Key is Taints.NotReady or Taints.Unreachable && _started - taint.TimeAdded?.Value > MaxFailoverAge ? null : taint.TimeAdded;
 
     private void PodUpdated(Pod old, Pod now)
@@ -94,7 +111,7 @@ public sealed class TaintEvictionController : KeyedController
     {
         _boundAt.TryRemove(pod.Uid, out _);
         Queue.CancelDelay(pod.Key);
-        if (_failures.ContainsKey(pod.Key)) Queue.Add(pod.Key);
+        if (_failures.ContainsKey(pod.Key) || _waiting.ContainsKey(pod.Key)) Queue.Add(pod.Key);
     }
 
     private void EnqueueIfTainted(Pod pod)

@@ -15,20 +15,21 @@ public sealed class NewNodeTests
     private readonly FakeTimeProvider _time = new(Now) { AutoAdvanceAmount = TimeSpan.FromTicks(1) };
 
     [Fact]
-    public async Task The_pods_of_a_new_node_are_marked_only_when_its_first_report_is_late()
+    public async Task The_pods_of_a_node_that_has_never_reported_are_not_marked()
     {
-        await using var world = new ControllerWorld(time: _time);
+        await using var world = new ControllerWorld(
+            new() { Process = new() { Controllers = ["node-lifecycle-controller"] } }, time: _time);
         await world.CreateAsync(WholePod("a", node: "new"));
-        await world.CreateAsync(WholePod("b", node: "failed"));
-        await world.UntilCachedAsync<Pod>(p => p.Name == "b");
+        await world.UntilCachedAsync<Pod>(p => p.Name == "a");
         await AddNewNodeAsync(world);
 
-        await world.CreateAsync(NodeWith("False", "failed"));
+        _time.Advance(TimeSpan.FromMinutes(2));
+        await world.UntilCachedAsync<Node>(n => n.Name == "new" && n.Spec?.Taints?.Any(t => t.Key == Taints.Unreachable) == true);
+        await world.CreateAsync(NodeWith("Unknown", "failed"));
+        await world.CreateAsync(WholePod("b", node: "failed"));
 
         await world.Api.UntilAsync(() => !IsReady("b"), "the mark on the failed node");
         Assert.True(IsReady("a"));
-        _time.Advance(TimeSpan.FromMinutes(2));
-        await world.Api.UntilAsync(() => !IsReady("a"), "the mark on the node that never reported");
 
         bool IsReady(string name) => world.All<Pod>().Single(p => p.Name == name).IsReady;
     }
@@ -60,6 +61,9 @@ public sealed class NewNodeTests
         Node Read() => world.All<Node>().Single(n => n.Name == name);
     }
 
-    private static Node NodeWith(string ready, string name) =>
-        new() { Metadata = new() { Name = name }, Status = new() { Conditions = [new() { Type = "Ready", Status = ready }] } };
+    private static Node NodeWith(string ready, string name) => new()
+    {
+        Metadata = new() { Name = name },
+        Status = new() { Conditions = [new() { Type = "Ready", Status = ready, Reason = $"NodeStatus{ready}" }] },
+    };
 }

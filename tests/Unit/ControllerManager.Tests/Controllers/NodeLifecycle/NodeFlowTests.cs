@@ -106,22 +106,36 @@ public sealed class NodeFlowTests
     }
 
     [Fact]
-    public async Task A_pod_that_its_kubelet_reports_as_ready_is_marked_again_only_when_the_node_changes()
+    public async Task Pods_stay_ready_while_their_node_reports_that_it_is_not_ready()
     {
         await using var world = new ControllerWorld(time: _time);
-        var node = await world.CreateAsync(NodeWith("False"));
-        var pod = await world.CreateAsync(WholePod("a"));
-        await UntilMarkedAsync("a");
+        await world.CreateAsync(WholePod("a"));
+        await world.CreateAsync(NodeWith("False"));
+        await world.Api.UntilAsync(() => world.All<Node>()[0].Spec?.Taints is { Count: > 0 }, "a taint");
 
-        await world.PatchAsync(pod, """{"status":{"conditions":[{"type":"Ready","status":"True"}]}}""", "status");
-        await world.CreateAsync(WholePod("b"));
-        await UntilMarkedAsync("b");
-        Assert.True(world.All<Pod>()[0].IsReady);
+        await world.CreateAsync(NodeWith("Unknown", "silent"));
+        await world.CreateAsync(WholePod("b", node: "silent"));
 
-        await world.PatchAsync(node, """{"status":{"conditions":[{"type":"Ready","status":"Unknown"}]}}""", "status");
-        await UntilMarkedAsync("a");
+        await world.Api.UntilAsync(() => !world.All<Pod>().Single(p => p.Name == "b").IsReady, "a mark");
+        Assert.True(world.All<Pod>().Single(p => p.Name == "a").IsReady);
+    }
 
-        Task UntilMarkedAsync(string name) => world.Api.UntilAsync(() => !world.All<Pod>().Single(p => p.Name == name).IsReady, "a mark");
+    [Fact]
+    public async Task The_deprecated_labels_of_a_node_follow_the_stable_ones()
+    {
+        await using var world = new ControllerWorld(time: _time);
+        var labels = new Dictionary<string, string> { [WellKnownLabels.Architecture] = "arm64", ["beta.kubernetes.io/arch"] = "amd64" };
+
+        await world.CreateAsync(NodeWith("True") with { Metadata = new() { Name = "n", Labels = labels } });
+
+        await world.UntilCachedAsync<Node>(n => n.Labels["beta.kubernetes.io/arch"] == "arm64");
+    }
+
+    [Fact]
+    public void The_deprecated_label_of_a_zone_takes_precedence()
+    {
+        var labels = new Dictionary<string, string> { [WellKnownLabels.Zone] = "new", ["failure-domain.beta.kubernetes.io/zone"] = "old" };
+        Assert.Equal(("", "old"), EvictionPace.ZoneOf(new Node { Metadata = new() { Labels = labels } }));
     }
 
     [Fact]
@@ -230,8 +244,11 @@ public sealed class NodeFlowTests
         }
     }
 
-    private static Node NodeWith(string ready, string name = "node-1") =>
-        new() { Metadata = new() { Name = name }, Status = new() { Conditions = [new() { Type = "Ready", Status = ready }] } };
+    private static Node NodeWith(string ready, string name = "node-1") => new()
+    {
+        Metadata = new() { Name = name },
+        Status = new() { Conditions = [new() { Type = "Ready", Status = ready, Reason = $"NodeStatus{ready}" }] },
+    };
 
     private static string Text(JsonNode? node) => node?.GetValue<string>() ?? "";
 }
