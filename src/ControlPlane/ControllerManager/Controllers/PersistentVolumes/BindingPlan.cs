@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -32,17 +33,27 @@ public sealed record BindingPlan
         Volume = Reserve(volume, claim),
         VolumeStatus = volume.ChangePhase(VolumePhase.Bound),
         Claim = Complete(claim, volume),
-        ClaimStatus = claim.Status?.Phase == "Bound" ? null : claim with
-        {
-            Status = (claim.Status ?? new PersistentVolumeClaimStatus()) with
-            {
-                Phase = "Bound",
-                AccessModes = volume.Spec?.AccessModes,
-                Capacity = volume.Spec?.Capacity,
-                CurrentVolumeAttributesClassName = volume.Spec?.VolumeAttributesClassName,
-            },
-        },
+        ClaimStatus = BoundStatus(claim, volume) is { } status ? claim with { Status = status } : null,
     };
+
+    /// <summary>The capacity is copied only once, because afterwards it tells how far a resize has come.</summary>
+    private static PersistentVolumeClaimStatus? BoundStatus(PersistentVolumeClaim claim, PersistentVolume volume)
+    {
+        var status = claim.Status ?? new PersistentVolumeClaimStatus();
+        var modes = volume.Spec?.AccessModes;
+        if (status.Phase == "Bound")
+            return (status.AccessModes ?? []).SequenceEqual(modes ?? []) ? null : status with { AccessModes = modes };
+        var beforeResize = volume.Annotations.GetValueOrDefault("volume.alpha.kubernetes.io/pre-resize-capacity", "");
+        return status with
+        {
+            Phase = "Bound",
+            AccessModes = modes,
+            Capacity = Quantity.TryParse(beforeResize, out var size)
+                ? new Dictionary<string, Quantity>(StringComparer.Ordinal) { ["storage"] = size }
+                : volume.Spec?.Capacity,
+            CurrentVolumeAttributesClassName = volume.Spec?.VolumeAttributesClassName,
+        };
+    }
 
     private static PersistentVolume? Reserve(PersistentVolume volume, PersistentVolumeClaim claim)
     {

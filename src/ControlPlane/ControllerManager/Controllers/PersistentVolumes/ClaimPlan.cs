@@ -7,9 +7,9 @@ using MiniKube.Machinery.Client.Informers;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.PersistentVolumes;
 
 /// <summary>Decides about a claim: bind it to a volume that exists, ask its provisioner for one, or wait.</summary>
-/// <param name="waitingPod">The name of a pod that uses the claim and is not scheduled yet, or null.</param>
+/// <param name="waitingPods">The names of the pods that use the claim and are not scheduled yet.</param>
 public sealed class ClaimPlan(ILister<PersistentVolume> volumes, ILister<StorageClass> classes, ILister<Node> nodes,
-    Func<PersistentVolumeClaim, string?> waitingPod)
+    Func<PersistentVolumeClaim, IReadOnlyList<string>> waitingPods)
 {
     public const string Lost = "Lost";
 
@@ -92,9 +92,12 @@ public sealed class ClaimPlan(ILister<PersistentVolume> volumes, ILister<Storage
             ? new BindingPlan { Claim = claim with { Spec = spec with { StorageClassName = chosen.Name } } }
             : Explain(BindingEvent.Normal("FailedBinding", "no persistent volumes available for this claim and no storage class is set"));
 
-    private BindingPlan Wait(PersistentVolumeClaim claim) => Explain(waitingPod(claim) is { } pod
-        ? BindingEvent.Normal("WaitForPodScheduled", $"waiting for pod {pod} to be scheduled")
-        : BindingEvent.Normal("WaitForFirstConsumer", "waiting for first consumer to be created before binding"));
+    private BindingPlan Wait(PersistentVolumeClaim claim) => Explain(waitingPods(claim) switch
+    {
+        [] => BindingEvent.Normal("WaitForFirstConsumer", "waiting for first consumer to be created before binding"),
+        [var pod] => BindingEvent.Normal("WaitForPodScheduled", $"waiting for pod {pod} to be scheduled"),
+        var pods => BindingEvent.Normal("WaitForPodScheduled", $"waiting for pods {string.Join(',', pods)} to be scheduled"),
+    });
 
     /// <summary>The selected node is gone, and with it its provisioner. Without the annotation, the scheduler chooses another node.
     /// </summary>

@@ -32,10 +32,12 @@ public sealed class PersistentVolumeBinder : KeyedController
         : base(context, "persistentvolume-controller", workers: ReconcileLoop.OnePerGroup)
     {
         var (claims, volumes, classes) = (Watch<PersistentVolumeClaim>(), Watch<PersistentVolume>(), Watch<StorageClass>());
-        (_claims, _volumes, _pods) = (claims.Lister, volumes.Lister, Watch<Pod>().IndexByClaim().Lister);
+        var pods = Watch<Pod>().IndexByClaim();
+        (_claims, _volumes, _pods) = (claims.Lister, volumes.Lister, pods.Lister);
         var nodes = Watch<Node>();
         _plan = new ClaimPlan(_volumes, classes.Lister, nodes.Lister,
-            claim => _pods.UsersOf(claim).FirstOrDefault(p => string.IsNullOrEmpty(p.Spec?.NodeName))?.Name);
+            claim => [.. _pods.UsersOf(claim).Where(IsWaiting).Select(p => p.Name).Order(StringComparer.Ordinal)]);
+        pods.AddHandler(EnqueueUnboundClaims);
         claims.AddIndex(Waiting, WaitsFor);
         volumes.AddIndex(Claim, v => ClaimOf(v) is { } claim ? [claim] : []);
         EnqueueOnChange(claims);
@@ -68,6 +70,16 @@ public sealed class PersistentVolumeBinder : KeyedController
 
     private static string? ClaimOf(PersistentVolume volume) =>
         volume.Spec?.ClaimRef is { } claim ? $"{claim.Namespace}/{claim.Name}" : null;
+
+    private static bool IsWaiting(Pod pod) => string.IsNullOrEmpty(pod.Spec?.NodeName) && !pod.IsTerminal;
+
+    private void EnqueueUnboundClaims(Pod pod)
+    {
+        foreach (var used in IsWaiting(pod) ? PodClaim.Of(pod) : [])
+        {
+            if (_claims.Get(pod.Namespace, used.Name) is { IsFullyBound: false } claim) Queue.Add(claim.Key);
+        }
+    }
 
     private void EnqueueVolumes(PersistentVolumeClaim claim)
     {

@@ -26,6 +26,9 @@ public static class VolumePlan
     private static BindingPlan Release(PersistentVolume volume) => volume.Spec?.PersistentVolumeReclaimPolicy switch
     {
         _ when volume.Status?.Phase == VolumePhase.Failed => BindingPlan.Nothing,
+        "Delete" when !volume.IsProvisioned && volume.Spec.HostPath?.Path is { } path
+            && !path.Contains("/tmp/", StringComparison.Ordinal) =>
+            Fail(volume, "VolumeFailedDelete", $"host_path deleter only supports /tmp/.+ but received provided {path}"),
         "Delete" when !volume.IsProvisioned && volume.Spec.Csi is null => Fail(volume, "VolumeFailedDelete",
             $"error getting deleter volume plugin for volume \"{volume.Name}\": no deletable volume plugin matched"),
         "Recycle" => Fail(volume, "VolumeFailedRecycle", "No recycler plugin found for the volume!"),

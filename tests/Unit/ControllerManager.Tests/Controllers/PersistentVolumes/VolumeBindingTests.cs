@@ -17,7 +17,8 @@ public sealed class VolumeBindingTests
     private readonly ObjectCache<Node> _nodes = new();
     private string? _pod;
 
-    private BindingPlan Plan(PersistentVolumeClaim claim) => new ClaimPlan(_volumes, _classes, _nodes, _ => _pod).For(claim);
+    private BindingPlan Plan(PersistentVolumeClaim claim) => new ClaimPlan(_volumes, _classes, _nodes, _ => _pod?.Split(' ') ?? [])
+        .For(claim);
 
     private static PersistentVolumeClaim Claim(string? storageClass = "", string? volume = null, params string[] annotations) => new()
     {
@@ -104,7 +105,7 @@ public sealed class VolumeBindingTests
         _volumes.Set(Volume("v1", uid: "u1", phase: "Bound"));
         var claim = Claim(volume: "v1", annotations: VolumeAnnotations.BindCompleted) with
         {
-            Status = new PersistentVolumeClaimStatus { Phase = "Bound", Capacity = Size("1Gi") },
+            Status = new() { Phase = "Bound", Capacity = Size("1Gi"), AccessModes = ["ReadWriteOnce", "ReadWriteMany"] },
         };
         Assert.Equal(BindingPlan.Nothing, Plan(claim));
         Assert.Equal(BindingPlan.Nothing, VolumePlan.For(_volumes.Get("v1")!, claim));
@@ -116,6 +117,7 @@ public sealed class VolumeBindingTests
     [InlineData("static", null, "ProvisioningFailed", "no volume plugin matched name: kubernetes.io/no-provisioner")]
     [InlineData("late", null, "WaitForFirstConsumer", "waiting for first consumer to be created before binding")]
     [InlineData("late", "web", "WaitForPodScheduled", "waiting for pod web to be scheduled")]
+    [InlineData("late", "a b", "WaitForPodScheduled", "waiting for pods a,b to be scheduled")]
     public void A_pending_claim_says_what_it_waits_for(string storageClass, string? pod, string reason, string message)
     {
         _pod = pod;
