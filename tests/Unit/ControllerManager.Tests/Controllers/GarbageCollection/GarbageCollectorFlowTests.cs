@@ -44,6 +44,7 @@ public sealed class GarbageCollectorFlowTests
         await using var world = new ControllerWorld();
         var reference = ControllerReference.To(await CreateOwnerAsync(world)) with { ApiVersion = "extensions/v1beta1" };
         await world.CreateAsync(new Secret { Metadata = new() { Namespace = "default", Name = "a", OwnerReferences = [reference] } });
+        await world.UntilCollectorHasSeenAsync(metadata => new Secret { Metadata = metadata });
 
         await OrphanAsync(world);
 
