@@ -52,6 +52,9 @@ internal static class Scenario
     /// <summary>A pod as the controllers get it from their informer.</summary>
     public static Pod AsKept(Pod pod) => Reader.Read<Pod>(ApiJson.Serialize(pod));
 
+    /// <summary>The node of these pods. A pod whose node does not exist is in no EndpointSlice.</summary>
+    public static Node FirstNode => new() { Metadata = new ObjectMeta { Name = "node-1" } };
+
     public static Pod Deleting(this Pod pod) => pod with { Metadata = pod.Metadata! with { DeletionTimestamp = Now } };
 
     public static IReadOnlyDictionary<string, string> App { get; } = new Dictionary<string, string> { ["app"] = "web" };

@@ -180,6 +180,7 @@ public sealed class CacheLagTests
     public async Task A_slice_that_is_not_in_the_cache_is_not_created_again(bool isMirrored)
     {
         await using var world = new ControllerWorld();
+        await world.CreateAsync(FirstNode);
         await world.LagAsync("endpointslices");
         await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new() { Selector = isMirrored ? null : App } });
         var subset = new EndpointSubset { Addresses = [new() { Ip = "10.244.1.1" }] };

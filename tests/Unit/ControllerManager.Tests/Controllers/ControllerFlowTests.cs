@@ -27,6 +27,7 @@ public sealed class ControllerFlowTests
     public async Task DeploymentRollsOutIsReachableRollsBackAndGoesWithAllItOwns()
     {
         await using var world = new ControllerWorld();
+        await world.CreateAsync(FirstNode);
         await world.CreateAsync(
             new Service
             {

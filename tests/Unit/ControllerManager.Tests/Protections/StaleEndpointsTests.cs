@@ -19,6 +19,7 @@ public sealed class StaleEndpointsTests
     public async Task AServiceCannotKeepTheAddressOfADeletedPod(string patch, bool deletes)
     {
         await using var world = new ControllerWorld(Composed.ForTenants);
+        await world.CreateAsync(FirstNode);
         world.Api.OnWrite += (type, o) =>
         {
             if (type.Kind != "Service" && o["metadata"]!["labels"]?["refused"] is not null) throw ApiErrors.BadRequest("refused");
@@ -41,6 +42,7 @@ public sealed class StaleEndpointsTests
     public async Task AServiceThatIsBeingDeletedGetsNewPods()
     {
         await using var world = new ControllerWorld(Composed.ForTenants);
+        await world.CreateAsync(FirstNode);
         var metadata = Named("web") with { Finalizers = ["example.com/keep"] };
         var service = await world.CreateAsync(new Service { Metadata = metadata, Spec = new ServiceSpec { Selector = App } });
         await world.CreateAsync(new Pod { Metadata = Named("old"), Spec = Template("v1").Spec });
@@ -59,6 +61,7 @@ public sealed class StaleEndpointsTests
     public async Task ASliceThatIsMovedToAnotherServiceIsReplaced(bool isMirrored)
     {
         await using var world = new ControllerWorld(Composed.ForTenants);
+        await world.CreateAsync(FirstNode);
         var subset = new EndpointSubset { Addresses = [new() { Ip = "10.0.0.1" }] };
         if (isMirrored) await world.CreateAsync(new Endpoints { Metadata = Named("web"), Subsets = [subset] });
         await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = isMirrored ? null : App } });
@@ -76,6 +79,7 @@ public sealed class StaleEndpointsTests
     public async Task AMirroredSliceLosesOldAddressesEvenIfItsUpdateIsRefused()
     {
         await using var world = new ControllerWorld(Composed.ForTenants);
+        await world.CreateAsync(FirstNode);
         world.Api.OnWrite += (type, o) =>
         {
             if (type.Kind == "EndpointSlice" && o["ports"]?.AsArray().Count > 0) throw ApiErrors.BadRequest("too large");
@@ -92,6 +96,7 @@ public sealed class StaleEndpointsTests
     public async Task MirroredSlicesAreUpdatedEvenIfNewOnesAreRefused()
     {
         await using var world = new ControllerWorld(Composed.ForTenants);
+        await world.CreateAsync(FirstNode);
         world.Api.OnWrite += (_, o) =>
         {
             if ((string?)o["addressType"] == "IPv6") throw ApiErrors.BadRequest("refused");
@@ -110,6 +115,7 @@ public sealed class StaleEndpointsTests
     public async Task ARefusedWriteIsReported(string kind, string reason)
     {
         await using var world = new ControllerWorld(Composed.ForTenants);
+        await world.CreateAsync(FirstNode);
         world.Api.OnWrite += (type, _) =>
         {
             if (type.Kind == kind) throw ApiErrors.BadRequest("refused");
@@ -124,6 +130,7 @@ public sealed class StaleEndpointsTests
     public async Task AnUnwantedSliceThatAFinalizerKeepsLosesItsEndpoints(bool isMirrored)
     {
         await using var world = new ControllerWorld(Composed.ForTenants);
+        await world.CreateAsync(FirstNode);
         var managedBy = isMirrored ? MirrorPlan.ManagedBy : EndpointSlicePlan.ManagedBy;
         var labels = new Dictionary<string, string>
         {
@@ -158,6 +165,7 @@ public sealed class StaleEndpointsTests
     public async Task EndpointsThatAUserWritesBeforeRemovingTheSelectorAreKept()
     {
         await using var world = new ControllerWorld(Composed.ForTenants);
+        await world.CreateAsync(FirstNode);
         var service = await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = App } });
         await world.UntilCachedAsync<Endpoints>(_ => true);
         await UntilReconciledAsync(world, "first");
@@ -174,6 +182,7 @@ public sealed class StaleEndpointsTests
     public async Task EndpointsAreDeletedOnlyAsTheCacheHasThem()
     {
         await using var world = new ControllerWorld(Composed.ForTenants);
+        await world.CreateAsync(FirstNode);
         var service = await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = App } });
         await world.UntilCachedAsync<Endpoints>(_ => true);
         var uid = world.All<Endpoints>()[0].Uid;
@@ -189,6 +198,7 @@ public sealed class StaleEndpointsTests
     public async Task EndpointsOfAUserAreDeletedWithTheirServiceUnlessTheyAreWrittenAfterwards()
     {
         await using var world = new ControllerWorld(Composed.ForTenants, paused: true);
+        await world.CreateAsync(FirstNode);
         var replaced = await world.CreateAsync(new Service { Metadata = Named("replaced"), Spec = new ServiceSpec() });
         var gone = await world.CreateAsync(new Service { Metadata = Named("gone"), Spec = new ServiceSpec() });
         await world.CreateAsync(new Endpoints { Metadata = Named("gone") });
@@ -210,6 +220,7 @@ public sealed class StaleEndpointsTests
     public async Task EndpointsOfAUserAreKeptIfTheirServiceIsOnlyMissingFromAList()
     {
         await using var world = new ControllerWorld(Composed.ForTenants);
+        await world.CreateAsync(FirstNode);
         await world.CreateAsync(new Endpoints { Metadata = Named("db") });
         var service = await world.CreateAsync(new Service { Metadata = Named("db"), Spec = new ServiceSpec() });
         await UntilReconciledAsync(world, "before");

@@ -13,8 +13,6 @@ internal static class ServiceWarnings
         if (service.Annotations.ContainsKey(ServiceAnnotations.TopologyHints))
             yield return $"annotation {ServiceAnnotations.TopologyHints} is deprecated, "
                 + $"please use {ServiceAnnotations.TopologyMode} instead";
-        if (service.Annotations.GetValueOrDefault(ServiceAnnotations.TopologyMode) is "Auto" or "auto")
-            yield return $"annotation {ServiceAnnotations.TopologyMode} is not supported and has no effect; use spec.trafficDistribution";
         foreach (string warning in AddressWarnings.OfIps(service.Spec?.ClusterIPs, i => $"spec.clusterIPs[{i}]"))
             yield return warning;
         if (service.Spec is { ClusterIP: ServiceTypes.Headless, LoadBalancerIP.Length: > 0 })

@@ -49,8 +49,9 @@ public static class MirrorPlan
     /// <summary>The number of addresses that are not mirrored because there are too many.</summary>
     public static int Skipped(Endpoints endpoints)
     {
-        var all = (endpoints.Subsets ?? []).Sum(s => (s.Addresses?.Count ?? 0) + (s.NotReadyAddresses?.Count ?? 0));
-        return all > MaxPerSubset ? all - Slices(endpoints).Sum(s => s.Endpoints!.Count) : 0;
+        var sizes = EndpointSubsets.Repack(endpoints.Subsets ?? [])
+            .Select(s => (s.Addresses?.Count ?? 0) + (s.NotReadyAddresses?.Count ?? 0));
+        return sizes.Sum(size => Math.Max(0, size - MaxPerSubset));
     }
 
     /// <summary>Removes the addresses that the Endpoints object no longer has, and adds nothing.</summary>
@@ -63,7 +64,7 @@ public static class MirrorPlan
 
     /// <summary>One slice for each set of ports and address family.</summary>
     private static IEnumerable<EndpointSlice> Slices(Endpoints endpoints) =>
-        from subset in endpoints.Subsets ?? []
+        from subset in EndpointSubsets.Repack(endpoints.Subsets ?? [])
         from endpoint in EndpointsOf(subset)
         let family = IPAddress.Parse(endpoint.Addresses[0]).AddressFamily == AddressFamily.InterNetworkV6 ? "IPv6" : "IPv4"
         let ports = PortsOf(subset)

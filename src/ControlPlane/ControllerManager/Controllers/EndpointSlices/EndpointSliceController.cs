@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -16,6 +17,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
 public sealed class EndpointSliceController : KeyedController
 {
     private const string ByService = "service";
+    private const string ByTopology = "topology";
     private readonly ILister<Service> _services;
     private readonly ILister<EndpointSlice> _slices;
     private readonly ILister<Pod> _pods;
@@ -23,6 +25,9 @@ public sealed class EndpointSliceController : KeyedController
     private readonly ICreationPolicy _creation;
     private readonly IEndpointGuard _guard;
     private readonly int _maxPerSlice;
+
+    /// <summary>The Services whose topology-aware routing is in effect, with an address family.</summary>
+    private readonly ConcurrentDictionary<string, string> _hinted = new(StringComparer.Ordinal);
 
     internal EndpointSliceController(ControllerContext context, int maxPerSlice, IEndpointGuard guard)
         : base(context, "endpointslice-controller")
@@ -32,6 +37,7 @@ public sealed class EndpointSliceController : KeyedController
         var nodes = Watch<Node>();
         var pods = Watch<Pod>().IndexByNode();
         services.AddIndex(ServiceSelection.BySelector, ServiceSelection.IndexKeys);
+        services.AddIndex(ByTopology, s => ZoneHints.IsWantedBy(s) ? [ByTopology] : []);
         slices.AddIndex(ByService, s => IsManaged(s) ? [KeyOfService(s)] : []);
         slices.AddIndex(StaleEndpoints.ByPod, StaleEndpoints.PodUids);
         (_services, _slices, _pods, _nodes) = (services.Lister, slices.Lister, pods.Lister, nodes.Lister);
@@ -39,10 +45,11 @@ public sealed class EndpointSliceController : KeyedController
         // The delay is short, because the Service gets no new endpoints meanwhile.
         _creation = context.Policy.NewCreationPolicy(context.Time, longestDelay: TimeSpan.FromMinutes(1));
         services.AddHandler(deleted: _creation.Forget);
+        services.AddHandler(deleted: s => _hinted.TryRemove(s.Key, out _));
         EnqueueOnChange(services);
         slices.AddHandler(Enqueue, (old, now) => { Enqueue(old); Enqueue(now); }, Enqueue);
         pods.AddHandler(EnqueueServices, PodUpdated, EnqueueServices);
-        nodes.AddHandler(node => NodeChanged(null, node), NodeChanged);
+        nodes.AddHandler(node => NodeChanged(null, node), NodeChanged, _ => EnqueueTopologyAware());
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
@@ -53,8 +60,9 @@ public sealed class EndpointSliceController : KeyedController
             await RemoveStaleAsync(key, cancellationToken);
             return;
         }
-        var pods = ServiceSelection.PodsOf(service, _pods);
-        var plan = EndpointSlicePlan.For(service, pods, ZoneOf, _slices.ByIndex(ByService, key), _maxPerSlice);
+        var pods = WithoutPodsOfMissingNodes(service, ServiceSelection.PodsOf(service, _pods));
+        var nodes = ZoneHints.IsWantedBy(service) ? _nodes.List() : null;
+        var plan = EndpointSlicePlan.For(service, pods, ZoneOf, _slices.ByIndex(ByService, key), _maxPerSlice, nodes);
         var client = Client.Resource<EndpointSlice>();
         TraceStep.Current?.About("Service", service.Namespace, service.Name).Say(
             $"Collects the addresses of the pods of Service {service.Name}: {pods.Count(p => p.IsReady)} of {pods.Count} ready.");
@@ -63,13 +71,49 @@ public sealed class EndpointSliceController : KeyedController
         if (plan.Create.Count > 0)
         {
             var current = await ListAsync(client, service, EndpointSlicePlan.ManagedBy, cancellationToken);
-            plan = EndpointSlicePlan.For(service, pods, ZoneOf, current, _maxPerSlice);
+            plan = EndpointSlicePlan.For(service, pods, ZoneOf, current, _maxPerSlice, nodes);
         }
 
         await StaleEndpoints.RemoveIfRefusedAsync(
             WriteWithBackoffAsync(service, plan, cancellationToken), () => RemoveStaleAsync(key, cancellationToken),
-            why => Events.Event(service, "Warning", "FailedToUpdateEndpointSlices",
-                $"Error updating Endpoint Slices for Service {key}: {why}"));
+            why => WarnOfFailure(service, why));
+        ReportTopology(service, plan);
+    }
+
+    private void WarnOfFailure(Service service, string why) =>
+        Events.Event(service, "Warning", "FailedToUpdateEndpointSlices",
+            $"Error updating Endpoint Slices for Service {service.Key}: {why}");
+
+    /// <summary>A pod whose node does not exist gets no traffic, unless the Service publishes all addresses.</summary>
+    private List<Pod> WithoutPodsOfMissingNodes(Service service, IEnumerable<Pod> selected)
+    {
+        if (service.Spec?.PublishNotReadyAddresses == true) return [.. selected];
+        var pods = selected.ToLookup(p =>
+            !p.IsTerminal && p.Status?.PodIP is { Length: > 0 } && _nodes.Get(null, p.Spec?.NodeName ?? "") is null);
+        var skipped = pods[true].Select(p => $"skipping Pod {p.Name} for Service {service.Key}: Node {p.Spec?.NodeName} Not Found")
+            .Order(StringComparer.Ordinal).ToList();
+        if (skipped.Count > 0) WarnOfFailure(service, skipped is [var only] ? only : $"[{string.Join(", ", skipped)}]");
+        return [.. pods[false]];
+    }
+
+    private void ReportTopology(Service service, EndpointSlicePlan plan)
+    {
+        if (plan.Topology.Count == 0 && _hinted.TryRemove(service.Key, out var hinted))
+            Events.Event(service, "Warning", "TopologyAwareHintsDisabled",
+                $"Topology Aware Hints has been disabled, addressType: {hinted}");
+        foreach (var (family, hints) in plan.Topology)
+        {
+            if (hints.Problem is not null)
+            {
+                _hinted.TryRemove(service.Key, out _);
+                Events.Event(service, "Warning", "TopologyAwareHintsDisabled", $"{hints.Problem}, addressType: {family}");
+            }
+            else if (_hinted.TryAdd(service.Key, family))
+            {
+                Events.Event(service, "Normal", "TopologyAwareHintsEnabled",
+                    $"Topology Aware Hints has been enabled, addressType: {family}");
+            }
+        }
     }
 
     /// <summary>Asks the API server for the slices of a Service. Call it before creating one: names are generated, so a slice that the
@@ -129,8 +173,14 @@ public sealed class EndpointSliceController : KeyedController
 
     private void NodeChanged(Node? old, Node now)
     {
-        if (ZoneOf(old) == ZoneOf(now)) return;
+        if (old is null || ZoneHints.CapacityOf(old) != ZoneHints.CapacityOf(now)) EnqueueTopologyAware();
+        if (old is not null && ZoneOf(old) == ZoneOf(now)) return;
         foreach (var pod in _pods.OnNode(now.Name)) EnqueueServices(pod);
+    }
+
+    private void EnqueueTopologyAware()
+    {
+        foreach (var service in _services.ByIndex(ByTopology, ByTopology)) Queue.Add(service.Key);
     }
 
     private void Enqueue(EndpointSlice slice) => Queue.Add(KeyOfService(slice));

@@ -16,32 +16,61 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
     public const string ManagedByLabel = "endpointslice.kubernetes.io/managed-by";
     public const string ServiceNameLabel = "kubernetes.io/service-name";
 
+    /// <summary>For a Service with topology-aware routing, the hints of each address family.</summary>
+    internal IReadOnlyList<(string Family, ZoneHints Hints)> Topology { get; init; } = [];
+
     /// <param name="pods">The pods that the Service selects.</param>
     /// <param name="zoneOf">Returns the zone of a node, or null if it is unknown.</param>
     /// <param name="existing">The slices of the Service that this controller manages. Those of an earlier Service of the same name are
     /// replaced, because the garbage collector may be about to delete them.</param>
+    /// <param name="nodes">All nodes. Only topology-aware routing reads them.</param>
     public static EndpointSlicePlan For(Service service, IEnumerable<Pod> pods, Func<string, string?> zoneOf,
-        IReadOnlyCollection<EndpointSlice> existing, int maxPerSlice)
+        IReadOnlyCollection<EndpointSlice> existing, int maxPerSlice, IEnumerable<Node>? nodes = null)
     {
         var families = service.Spec?.IpFamilies ?? [IpFamily.V4.Name];
         Pod[] selected = [.. pods];
-        var usable = existing.ToLookup(s => s.ControllerRef?.Uid == service.Uid && families.Contains(s.AddressType));
-        var plans = families.Select(family => ForPrimaryFamily(service with { Spec = service.Spec! with { IpFamilies = [family] } },
-            selected, zoneOf, [.. usable[true].Where(s => s.AddressType == family)], maxPerSlice)).ToList();
+        var usable = existing.ToLookup(s => s.ControllerRef?.Uid == service.Uid && families.Contains(s.AddressType) && !s.IsBeingDeleted);
+        List<EndpointSlicePlan> plans = [];
+        List<(string, ZoneHints)> topology = [];
+        foreach (var family in families)
+        {
+            var ofFamily = service with { Spec = service.Spec! with { IpFamilies = [family] } };
+            var wanted = WantedByPorts(ofFamily, selected, zoneOf);
+            if (ZoneHints.IsWantedBy(service))
+                topology.Add((family, AddZoneHints([.. wanted.Values.Select(g => g.Endpoints)], nodes ?? [])));
+            plans.Add(ForPrimaryFamily(ofFamily, wanted, [.. usable[true].Where(s => s.AddressType == family)], maxPerSlice));
+        }
 
         var plan = new EndpointSlicePlan([.. plans.SelectMany(p => p.Create)], [.. plans.SelectMany(p => p.Update)],
             [.. plans.SelectMany(p => p.Delete), .. usable[false]]);
-        return TriggerTimes.AddTo(plan, service, selected, [.. usable[true]]);
+        return TriggerTimes.AddTo(plan, service, selected, [.. usable[true]]) with { Topology = topology };
     }
 
-    private static EndpointSlicePlan ForPrimaryFamily(Service service, IEnumerable<Pod> pods, Func<string, string?> zoneOf,
+    /// <summary>Replaces the hints of <c>trafficDistribution</c>, over which the annotation takes precedence.</summary>
+    private static ZoneHints AddZoneHints(List<Endpoint>[] groups, IEnumerable<Node> nodes)
+    {
+        var hints = ZoneHints.For([.. groups.SelectMany(group => group).Where(e => e.Conditions?.Ready == true)], nodes);
+        foreach (var group in groups)
+        {
+            for (var i = 0; i < group.Count; i++)
+            {
+                var zone = hints.Zones.GetValueOrDefault(group[i].TargetRef!.Uid!);
+                group[i] = group[i] with { Hints = zone is null ? null : new EndpointHints { ForZones = [new ForZone { Name = zone }] } };
+            }
+        }
+
+        return hints;
+    }
+
+    private static EndpointSlicePlan ForPrimaryFamily(Service service,
+        SortedDictionary<string, (IReadOnlyList<EndpointPort> Ports, List<Endpoint> Endpoints)> wanted,
         IReadOnlyCollection<EndpointSlice> existing, int maxPerSlice)
     {
         var (create, update) = (new List<EndpointSlice>(), new List<EndpointSlice>());
         var byPorts = existing.GroupBy(s => PortsKey(s.Ports ?? []), StringComparer.Ordinal)
             .ToDictionary(g => g.Key, g => g.ToList(), StringComparer.Ordinal);
         var left = new List<EndpointSlice>();
-        foreach (var group in WantedByPorts(service, pods, zoneOf))
+        foreach (var group in wanted)
         {
             byPorts.Remove(group.Key, out var samePorts);
             var reused = Fill(service, group.Value, samePorts ?? [], maxPerSlice, create);

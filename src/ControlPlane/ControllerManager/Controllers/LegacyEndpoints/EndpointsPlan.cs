@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.LegacyEndpoints;
 
-/// <summary>Computes the Endpoints object of a Service. Pods with the same ports are in the same subset.</summary>
+/// <summary>Computes the Endpoints object of a Service. Ports with the same pods are in the same subset.</summary>
 public static class EndpointsPlan
 {
     private const int MaxAddresses = 1000;
@@ -18,7 +18,7 @@ public static class EndpointsPlan
     public static bool IsGenerated(Endpoints endpoints) => endpoints.Labels.GetValueOrDefault(ManagedByLabel) == ManagedBy;
 
     /// <summary>The object to write, or null if the existing one is up to date.</summary>
-    public static Endpoints? For(Service service, IEnumerable<Pod> pods, Endpoints? existing)
+    public static Endpoints? For(Service service, IReadOnlyCollection<Pod> pods, Endpoints? existing)
     {
         var (subsets, truncated) = Truncate(Subsets(service, pods));
         var labels = new Dictionary<string, string>(service.Labels, StringComparer.Ordinal) { [ManagedByLabel] = ManagedBy };
@@ -37,17 +37,14 @@ public static class EndpointsPlan
             },
             Subsets = subsets,
         };
-        return existing is not null && Text(existing) == Text(wanted) ? null : wanted;
+        return existing is not null && Text(existing) == Text(wanted) ? null : TriggerTimes.AddTo(wanted, service, pods, existing);
     }
 
     private static IReadOnlyList<EndpointSubset> Subsets(Service service, IEnumerable<Pod> pods)
     {
-        var groups =
-            new SortedDictionary<string, (IReadOnlyList<EndpointPort> Ports, List<EndpointAddress> Ready, List<EndpointAddress> NotReady)>(
-                StringComparer.Ordinal);
+        List<EndpointSubset> subsets = [];
         foreach (var pod in pods.Where(p => ServicePods.Address(p, service) is not null)
-            .Where(p => !p.IsBeingDeleted || service.Spec?.PublishNotReadyAddresses == true)
-            .OrderBy(p => ServicePods.Address(p, service), StringComparer.Ordinal))
+            .Where(p => !p.IsBeingDeleted || service.Spec?.PublishNotReadyAddresses == true))
         {
             IReadOnlyList<EndpointPort> ports = [.. ServicePods.TargetPorts(pod, service).Select(target => new EndpointPort
             {
@@ -57,18 +54,12 @@ public static class EndpointsPlan
                 AppProtocol = target.Port.AppProtocol,
             })];
             if (ports.Count == 0 && (service.Spec?.Ports ?? []).Count > 0) continue;
-            var key = string.Join(';', ports.Select(p => $"{p.Name}/{p.Protocol}/{p.Port}"));
-            if (!groups.TryGetValue(key, out var group)) groups[key] = group = (ports, [], []);
-            var ready = pod.IsReady || service.Spec?.PublishNotReadyAddresses == true;
-            (ready ? group.Ready : group.NotReady).Add(Address(pod, service));
+            var isReady = pod.IsReady || service.Spec?.PublishNotReadyAddresses == true;
+            subsets.Add(isReady
+                ? new EndpointSubset { Addresses = [Address(pod, service)], Ports = ports }
+                : new EndpointSubset { NotReadyAddresses = [Address(pod, service)], Ports = ports });
         }
-        return [.. groups.Values.Select(
-            g => new EndpointSubset
-            {
-                Addresses = OrNone(g.Ready),
-                NotReadyAddresses = OrNone(g.NotReady),
-                Ports = g.Ports.Count == 0 ? null : g.Ports,
-            })];
+        return EndpointSubsets.Repack(subsets);
     }
 
     private static EndpointAddress Address(Pod pod, Service service) => new()
@@ -79,25 +70,27 @@ public static class EndpointsPlan
         TargetRef = ServicePods.Reference(pod),
     };
 
-    /// <summary>An Endpoints object has at most 1000 addresses, and ready ones take precedence.</summary>
+    /// <summary>An Endpoints object has at most 1000 addresses. Ready ones take precedence, and each subset keeps its share.</summary>
     private static (IReadOnlyList<EndpointSubset> Subsets, bool Truncated) Truncate(IReadOnlyList<EndpointSubset> subsets)
     {
-        if (subsets.Sum(s => (s.Addresses?.Count ?? 0) + (s.NotReadyAddresses?.Count ?? 0)) <= MaxAddresses) return (subsets, false);
-        var room = MaxAddresses;
-        var ready = subsets.Select(s => s with { Addresses = Take(s.Addresses) }).ToList();
-        var all = ready.Select(s => s with { NotReadyAddresses = Take(s.NotReadyAddresses) });
+        var ready = subsets.Sum(s => s.Addresses?.Count ?? 0);
+        var notReady = subsets.Sum(s => s.NotReadyAddresses?.Count ?? 0);
+        if (ready + notReady <= MaxAddresses) return (subsets, false);
+        var cutsReady = ready > MaxAddresses;
+        var room = cutsReady ? MaxAddresses : MaxAddresses - ready;
+        var share = (double)room / (cutsReady ? ready : notReady);
+        var all = subsets.Select(s => cutsReady
+            ? s with { Addresses = Take(s.Addresses), NotReadyAddresses = null }
+            : s with { NotReadyAddresses = Take(s.NotReadyAddresses) });
         return ([.. all.Where(s => s.Addresses is not null || s.NotReadyAddresses is not null)], true);
 
         IReadOnlyList<EndpointAddress>? Take(IReadOnlyList<EndpointAddress>? addresses)
         {
-            if (addresses is null) return null;
-            var taken = addresses.Take(room).ToList();
-            room -= taken.Count;
-            return OrNone(taken);
+            var count = Math.Min(room, (int)Math.Ceiling(share * (addresses?.Count ?? 0)));
+            room -= count;
+            return count == 0 ? null : [.. addresses!.Take(count)];
         }
     }
-
-    private static IReadOnlyList<EndpointAddress>? OrNone(List<EndpointAddress> addresses) => addresses.Count == 0 ? null : addresses;
 
     private static string Text(Endpoints endpoints)
     {
