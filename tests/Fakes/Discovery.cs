@@ -7,10 +7,10 @@ namespace MiniKube.Fakes;
 internal static class Discovery
 {
     /// <summary>Null where the path is not that of a discovery document.</summary>
-    public static string? Answer(string path, string? except)
+    public static string? Answer(string path, Func<ResourceType, bool> shows)
     {
         if (path is not ("/api" or "/apis")) return null;
-        var groups = BuiltInResources.All.Where(r => r.Can("watch") && r.Plural != except && r.Group.Length == 0 == (path == "/api"))
+        var groups = BuiltInResources.All.Where(r => r.Can("watch") && shows(r) && r.Group.Length == 0 == (path == "/api"))
             .GroupBy(r => r.Group)
             .Select(g => new
             {

@@ -120,7 +120,8 @@ public sealed partial class InMemoryApi : HttpMessageHandler
     private HttpResponseMessage Handle(HttpRequestMessage request, string? body, CancellationToken cancellationToken)
     {
         var path = request.RequestUri!.AbsolutePath;
-        if (Discovery.Answer(path, Undiscovered) is { } discovery) return Answer(HttpStatusCode.OK, discovery);
+        if (Discovery.Answer(path, type => type.Plural != Undiscovered) is { } discovery)
+            return Answer(HttpStatusCode.OK, discovery);
         var target = ApiPath.Parse(path, CustomKinds) ?? throw ApiErrors.PathNotFound();
         var query = HttpUtility.ParseQueryString(request.RequestUri.Query);
         if (request.Method == HttpMethod.Get && query["watch"] is "true" or "1")

@@ -143,7 +143,8 @@ public sealed class DeploymentStepTests
     public void TheHistoryOfRevisionsLosesItsOldestEntriesAt2000Characters()
     {
         var history = string.Join(',', Enumerable.Range(1000, 400));
-        var annotations = new Dictionary<string, string> { [RevisionAnnotations.Revision] = "1400", [RevisionAnnotations.History] = history };
+        var annotations =
+            new Dictionary<string, string> { [RevisionAnnotations.Revision] = "1400", [RevisionAnnotations.History] = history };
         var set = new ReplicaSet { Metadata = new() { Annotations = annotations } };
         Assert.Equal(string.Join(',', Enumerable.Range(1001, 400)),
             RevisionAnnotations.ForCurrent(Web, set, 1402)[RevisionAnnotations.History]);

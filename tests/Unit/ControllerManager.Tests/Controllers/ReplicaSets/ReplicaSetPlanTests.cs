@@ -43,6 +43,6 @@ public sealed class ReplicaSetPlanTests
     }
 
     [Fact]
-    public void AFailedDeletionHasTheMessageOfKubernetes() =>
-        Assert.Equal("unable to delete pods: denied", ReplicaSetPlan.Status(ReplicaSet(0), [], "denied", false, Now).Conditions![0].Message);
+    public void AFailedDeletionHasTheMessageOfKubernetes() => Assert.Equal("unable to delete pods: denied",
+        ReplicaSetPlan.Status(ReplicaSet(0), [], "denied", false, Now).Conditions![0].Message);
 }

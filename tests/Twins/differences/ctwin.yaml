@@ -1,0 +1,17 @@
+- component: controllers
+  name: progress-deadline-of-every-rollout
+  kubernetes: A rollout to an earlier template that makes no progress at all keeps the reason NewReplicaSetAvailable, and never times out.
+  minikube: The reason becomes ReplicaSetUpdated, and the progress deadline applies.
+  gains: Whoever waits for a rollback in a pipeline. `kubectl rollout status` fails at the deadline instead of waiting forever.
+- component: controllers
+  name: scaling-always-ends
+  kubernetes: >-
+    If a Deployment is scaled to the size that its only active ReplicaSet has already, that keeps its old `desired-replicas` annotation.
+    The Deployment then rolls out nothing until it is scaled again.
+  minikube: The annotation is updated, and the rollout continues.
+  gains: Whoever scales during a rollout, or has an autoscaler. The next release does not hang.
+- component: controllers
+  name: retries-within-a-minute
+  kubernetes: After a refused write, the pause before the next attempt doubles up to 17 minutes. Some controllers give up after 15 attempts.
+  minikube: The pause doubles up to a minute, and the controller keeps trying.
+  gains: Whoever raises a quota or repairs a webhook. The missing pods appear within a minute.
