@@ -20,9 +20,9 @@
   gains: Whoever waits for a rollout. A pod with a long period is ready up to one period earlier.
 - component: kubelet
   name: eviction-is-announced
-  kubernetes: An evicted pod gets its reason and the condition DisruptionTarget when it has stopped. A kubelet that restarts meanwhile forgets the eviction.
-  minikube: The pod gets both when it begins to stop, and a restarted kubelet finishes the eviction.
-  gains: The owner of a Job. A container that exits with 0 on its stop signal cannot make an evicted pod succeed.
+  kubernetes: An evicted pod gets its reason and the condition DisruptionTarget when it has stopped. A kubelet that restarts meanwhile forgets the eviction. A critical pod waits for the pods that it preempts.
+  minikube: The pod gets both when it begins to stop, and a restarted kubelet finishes the eviction. A critical pod starts at once.
+  gains: The owner of a Job. A container that exits with 0 on its stop signal cannot make an evicted pod succeed. And whoever needs a static pod, which no grace period of another pod can delay.
 - component: kubelet
   name: restart-all-containers
   kubernetes: A rule with RestartAllContainers restarts the pod without a back-off, and `lastState` shows 137 for every container.

@@ -66,6 +66,8 @@ public sealed class ContainerConfigGenerator(
             TargetId = context.TargetOf(container),
             Users = context.Sandbox.Linux.SecurityContext.NamespaceOptions.UsernsOptions,
         });
+        var groups = config.Linux.SecurityContext.SupplementalGroups;
+        groups.AddRange([.. context.Volumes.Groups.Except(groups)]);
         config.CDIDevices.AddRange(edits.CdiDevices.Select(name => new Cri.CDIDevice { Name = name }));
         foreach (var (key, value) in edits.Annotations) config.Annotations.TryAdd(key, value);
         foreach (var guard in guards) guard.PreCreateContainer(pod, config);

@@ -9,6 +9,9 @@ public sealed record PodFailure(string Reason, string Message)
     /// <summary>The reason when the node shuts down.</summary>
     public const string Terminated = "Terminated";
 
+    /// <summary>The reason when a critical pod needs the room.</summary>
+    public const string Preempting = "Preempting";
+
     /// <summary>The reason when <c>activeDeadlineSeconds</c> have passed.</summary>
     public const string DeadlineExceeded = "DeadlineExceeded";
 
@@ -20,6 +23,9 @@ public sealed record PodFailure(string Reason, string Message)
 
     /// <summary>Whether the node is the cause, not the pod. Jobs can choose not to count such failures.</summary>
     public bool IsDisruption { get; init; }
+
+    /// <summary>The message of the condition DisruptionTarget.</summary>
+    public string DisruptionMessage => Reason == Preempting ? "Pod was preempted by Kubelet to accommodate a critical pod." : Message;
 
     /// <summary>One of <see cref="EvictionSignals"/> for a new eviction; otherwise null.</summary>
     public string? Signal { get; init; }

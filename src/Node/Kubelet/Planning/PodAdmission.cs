@@ -27,11 +27,10 @@ public static class PodAdmission
         if (SysctlAllowlist.FindForbidden(pod.Spec, unsafeSysctls ?? []) is { } sysctl)
             return Rejected("SysctlForbidden", "forbidden sysctl: " + sysctl);
         if (Unsupported(pod) is { } unsupported) return unsupported;
-        // A rejection is final, and any user can fill a node while one of its static pods is being replaced.
+        // A static pod preempts the others, and a rejection would be final.
         if (StaticManifest.IsStatic(pod)) others = [.. others.Where(StaticManifest.IsStatic)];
-        if (allocatable.TryGetValue("pods", out var most) && others.Count + 1 > Amount.Units(most))
-            return Rejected("OutOfpods", new Shortage("pods", 1, others.Count, Amount.Units(most)).ToString());
-        if (FindShortage(pod, others, allocatable, node) is { } shortage) return Rejected("OutOf" + shortage.Name, shortage.ToString());
+        if (Shortages(pod, others, allocatable, node).FirstOrDefault() is { } shortage)
+            return Rejected("OutOf" + shortage.Name, shortage.ToString());
         if (node is not null && pod.Spec?.Selects(node) == false)
             return Rejected("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector");
         if (HostPort.AnyConflict(HostPort.Of(pod), others.SelectMany(HostPort.Of)))
@@ -46,21 +45,27 @@ public static class PodAdmission
     /// <summary>The pod without the resources that its status reports, so that only what its spec asks of the node counts.</summary>
     public static Pod AsRequested(Pod pod) => pod.WithoutClaimed() with { Status = null };
 
-    /// <returns>The first resource of which the node has too little left for the pod; null if there is none.</returns>
-    public static Shortage? FindShortage(Pod pod, IReadOnlyCollection<Pod> others, IReadOnlyDictionary<string, Quantity> allocatable,
-        KubeNode? node)
+    /// <summary>The resources of which the node has too little left for the pod, in the order in which Kubernetes checks them.</summary>
+    internal static IEnumerable<Shortage> Shortages(Pod pod, IReadOnlyCollection<Pod> others,
+        IReadOnlyDictionary<string, Quantity> allocatable, KubeNode? node)
     {
+        if (allocatable.TryGetValue("pods", out var most) && others.Count + 1 > Amount.Units(most))
+            yield return new Shortage("pods", 1, others.Count, Amount.Units(most));
         var requests = PodResources.Requests(pod.WithoutClaimed());
         foreach (var (name, amount) in requests.OrderBy(r => Rank(r.Key)).ThenBy(r => r.Key, StringComparer.Ordinal))
         {
             var requested = Amount.Milli(amount);
             if (requested == 0 || Capacity(name, allocatable, node) is not { } capacity) continue;
-            var used = others.Sum(o => (decimal)(Amount.Milli(PodResources.Requests(o.WithoutClaimed()), name) ?? 0));
-            if (used + requested > capacity) return new Shortage(name, Shown(name, requested), Shown(name, used), Shown(name, capacity));
+            var used = others.Sum(o => MilliOf(o, name));
+            if (used + requested > capacity)
+                yield return new Shortage(name, Shown(name, requested), Shown(name, used), Shown(name, capacity));
         }
-
-        return null;
     }
+
+    /// <summary>What the pod takes of a resource, in the units of a <see cref="Shortage"/>.</summary>
+    internal static long RequestOf(Pod pod, string resource) => resource == "pods" ? 1 : Shown(resource, MilliOf(pod, resource));
+
+    private static decimal MilliOf(Pod pod, string resource) => Amount.Milli(PodResources.Requests(pod.WithoutClaimed()), resource) ?? 0;
 
     private static int Rank(string resource) => resource switch { "cpu" => 0, "memory" => 1, "ephemeral-storage" => 2, _ => 3 };
 

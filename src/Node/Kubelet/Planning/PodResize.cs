@@ -110,12 +110,15 @@ public static class PodResize
     {
         // The status still counts what the pod has, which can be more than it requests.
         var requested = PodAdmission.AsRequested(wanted);
-        if (PodAdmission.FindShortage(requested, [], allocatable, node: null) is { } never)
+        if (FindShortage([]) is { } never)
             return new PendingResize(Infeasible,
                 $"Node didn't have enough capacity: {never.Name}, requested: {never.Requested}, capacity: {never.Capacity}", wanted);
-        return PodAdmission.FindShortage(requested, others, allocatable, node: null) is { } now
+        return FindShortage(others) is { } now
             ? new PendingResize(Deferred, now.ToString(), wanted)
             : null;
+
+        Shortage? FindShortage(IReadOnlyCollection<Pod> running) =>
+            PodAdmission.Shortages(requested, running, allocatable, node: null).FirstOrDefault(s => s.Name != "pods");
     }
 
     /// <summary>Whether the container must be restarted to be given what it has been granted. Init containers are resized in place,

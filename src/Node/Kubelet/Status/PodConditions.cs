@@ -39,7 +39,7 @@ public static class PodConditions
             || PodResize.Changes(inputs.Pod.Spec?.Resources, inputs.AppliedResources).Any()))
             own.Add(Make(ResizeInProgress, new(true, inputs.ResizeProblem is null ? null : "Error", inputs.ResizeProblem)));
         if (inputs.Failure is { IsDisruption: true } eviction)
-            own.Add(Make(DisruptionTarget.Type, new(true, DisruptionTarget.ByKubelet, eviction.Message)));
+            own.Add(Make(DisruptionTarget.Type, new(true, DisruptionTarget.ByKubelet, eviction.DisruptionMessage)));
         own.Add(Make(ReadyToStartContainers, new(sandboxUp && !inputs.Terminated)));
         own.Add(Make(Initialized, wasInitialized && !initialized.Status ? new(true) : initialized));
         own.Add(Make(Ready, PodVerdict.OfReadiness(inputs.Pod, containersReady, inputs.Pod.Status?.Conditions ?? previous)));

@@ -7,7 +7,11 @@ using MiniKube.Node.Kubelet.Volumes.Types.Csi;
 namespace MiniKube.Node.Kubelet.Volumes;
 
 /// <summary>All volumes of one pod, by name, and the earliest moment one of them wants refreshing.</summary>
-public sealed record PodVolumes(IReadOnlyDictionary<string, MountedVolume> ByName, DateTimeOffset? RefreshAt);
+public sealed record PodVolumes(IReadOnlyDictionary<string, MountedVolume> ByName, DateTimeOffset? RefreshAt)
+{
+    /// <summary>The supplemental groups that the pod's PersistentVolumes ask for.</summary>
+    public IReadOnlyList<long> Groups { get; init; } = [];
+}
 
 /// <summary>Sets a pod's volumes up before its containers start, refreshes them while it runs, and removes them after it.</summary>
 public sealed class VolumeManager(
@@ -18,15 +22,17 @@ public sealed class VolumeManager(
     public async Task<PodVolumes> SetUpAsync(Pod pod, PodFacts facts, CancellationToken cancellationToken)
     {
         var mounted = new Dictionary<string, MountedVolume>(StringComparer.Ordinal);
+        var groups = new List<long>();
         DateTimeOffset? refresh = null;
         foreach (var volume in UsedVolumes(pod))
         {
             var context = new VolumeContext(pod, await ResolveAsync(pod, volume, cancellationToken), facts) { Now = time.GetUtcNow() };
             var result = await lifecycle.SetUpAsync(context, cancellationToken);
             mounted[volume.Name] = result;
+            if (ClaimResolver.GroupOf(context.Source) is { } group) groups.Add(group);
             if (result.RefreshAt is { } at && (refresh is null || at < refresh)) refresh = at;
         }
-        return new PodVolumes(mounted, refresh);
+        return new PodVolumes(mounted, refresh) { Groups = groups };
     }
 
     /// <summary>Unmounts and deletes what belongs to the pod on this node, its logs excepted. Idempotent.</summary>
@@ -108,7 +114,7 @@ public sealed class VolumeManager(
         {
             return await claims.ResolveAsync(pod, volume, cancellationToken);
         }
-        catch (Exception e) when (e is VolumeException or ObjectUnavailableException)
+        catch (Exception e) when (e is VolumeException { IsComplete: false } or ObjectUnavailableException)
         {
             throw VolumeException.Unprocessed(volume.Name, e);
         }

@@ -163,6 +163,10 @@ public sealed class ResourcesTests
             PodAdmission.Check(Pod().With(s => s with { Os = new PodOS { Name = "windows" } }), [], allocatable, null)!.Reason);
         var chosen = Pod().With(s => s with { NodeSelector = new Dictionary<string, string> { ["disk"] = "ssd" } });
         Assert.Equal("NodeAffinity", PodAdmission.Check(chosen, [], allocatable, Node())!.Reason);
+        var huge = chosen.With(s => s with { Containers = [Sized("a", "9000")] });
+        Assert.Equal("OutOfcpu", PodAdmission.Check(huge, [], allocatable, Node())!.Reason);
+        var foreign = Pod() with { Metadata = new() { Labels = new Dictionary<string, string> { ["kubernetes.io/os"] = "windows" } } };
+        Assert.Equal("PodOSSelectorNodeLabelDoesNotMatch", PodAdmission.Check(foreign, [], allocatable, null)!.Reason);
         Assert.Null(PodAdmission.Check(chosen, [], allocatable, Node(("disk", "ssd"))));
         var field = new NodeSelectorRequirement { Key = "metadata.name", Operator = "In", Values = ["node-2"] };
         var required = new NodeSelector { NodeSelectorTerms = [new NodeSelectorTerm { MatchFields = [field] }] };

@@ -30,11 +30,11 @@ public sealed class ClaimResolverTests
     public async Task Claims_that_cannot_be_used_are_refused_in_the_words_of_Kubernetes()
     {
         var claim = Claim("data");
-        await RefusedAsync("persistentvolumeclaim \"data\" not found", ByName);
+        await RefusedAsync("failed to fetch PVC from API server: persistentvolumeclaims \"data\" not found", ByName);
         await RefusedAsync("PVC is not bound", ByName, claim with { Status = null });
         await RefusedAsync("PVC is being deleted", ByName,
             claim with { Metadata = claim.Metadata! with { DeletionTimestamp = new Time(DateTimeOffset.UnixEpoch) } });
-        await RefusedAsync("persistentvolume \"pv\" not found", ByName, claim);
+        await RefusedAsync("failed to fetch PV pv from API server: persistentvolumes \"pv\" not found", ByName, claim);
         var block = Persistent();
         block = block with { Spec = block.Spec! with { VolumeMode = "Block" } };
         var mount = new VolumeMount { Name = "v", MountPath = "/v" };
@@ -62,7 +62,27 @@ public sealed class ClaimResolverTests
         var volume = Persistent();
         var affinity = new VolumeNodeAffinity { Required = new NodeSelector { NodeSelectorTerms = [term] } };
         volume = volume with { Spec = volume.Spec! with { NodeAffinity = affinity } };
-        await RefusedAsync("no matching NodeSelectorTerms", ByName, Claim("data"), volume);
+        var refusal = await Assert.ThrowsAsync<VolumeException>(() => ResolveAsync(ByName, Claim("data"), volume));
+        Assert.Equal("MountVolume.NodeAffinity check failed for volume \"pv\" : no matching NodeSelectorTerms", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_claim_that_is_being_deleted_can_be_used_while_it_is_protected()
+    {
+        var claim = Claim("data");
+        var deleted = claim.Metadata! with { DeletionTimestamp = new Time(Start), Finalizers = [ProtectionFinalizers.Claim] };
+        Assert.Equal("pv", (await ResolveAsync(ByName, claim with { Metadata = deleted }, Persistent())).SpecName);
+    }
+
+    [Theory]
+    [InlineData("1234", 1234L)]
+    [InlineData("-1", null)]
+    public async Task A_volume_can_name_a_supplemental_group(string text, long? group)
+    {
+        var volume = Persistent();
+        var annotations = new Dictionary<string, string> { ["pv.beta.kubernetes.io/gid"] = text };
+        volume = volume with { Metadata = volume.Metadata! with { Annotations = annotations } };
+        Assert.Equal(group, ClaimResolver.GroupOf(await ResolveAsync(ByName, Claim("data"), volume)));
     }
 
     private async Task RefusedAsync(string why, Volume volume, params IKubeObject[] objects)

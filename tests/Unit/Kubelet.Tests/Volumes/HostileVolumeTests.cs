@@ -109,7 +109,7 @@ public sealed class HostileVolumeTests : IDisposable
         var claim = new PersistentVolumeClaim { Metadata = new ObjectMeta { Namespace = "ns", Name = "claim", Uid = "1" } };
         var owner = name is null ? null : new ObjectReference { Namespace = ns, Name = name, Uid = uid };
         var volume = new PersistentVolume { Spec = new PersistentVolumeSpec { ClaimRef = owner } };
-        Assert.Equal(ok, Record.Exception(() => ClaimResolver.CheckVolume(volume, claim, null)) is null);
+        Assert.Equal(ok, Record.Exception(() => ClaimResolver.CheckVolume(volume, claim)) is null);
     }
 
     [Fact]

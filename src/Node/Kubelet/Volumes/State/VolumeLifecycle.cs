@@ -31,7 +31,8 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
                 $"failed to get Plugin from volumeSpec for volume \"{context.Source.SpecName}\" err=no volume plugin matched: "
                 + $"{context.Source.SourceField} {(context.Source.IsBlock ? "block " : "")}volumes are not supported"));
         if (!type.SupportsMountOptions && context.Source.Persistent?.Spec?.MountOptions is { Count: > 0 })
-            throw new VolumeException("Mount options are not supported for this volume type");
+            throw VolumeException.InStep("MountVolume.MountOptionSupport check", context.Source.SpecName,
+                "mount options are not supported for this volume type");
         var device = type.DeviceOf(context.Source);
         using var alone = await _locks.EnterAsync(device, cancellationToken);
         var known = records.Find(context.Pod.Uid, context.Source.Name);
@@ -146,5 +147,5 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
         e is VolumeException or ObjectUnavailableException or IOException or UnauthorizedAccessException;
 
     private static VolumeException Failure(string step, VolumeRecord record, Exception e) =>
-        new($"{step} failed for volume \"{record.Source.SpecName}\" : {e.Message}", e);
+        e is VolumeException { IsComplete: true } complete ? complete : VolumeException.InStep(step, record.Source.SpecName, e.Message, e);
 }

@@ -19,7 +19,10 @@ public sealed class LocalType(Func<string, bool> isScarce) : IVolumeType
     public Task<MountedVolume> PublishAsync(VolumeContext context, CancellationToken cancellationToken)
     {
         var source = context.Source;
-        var path = HostPathType.Check(source.Persistent!.Spec!.Local!.Path, source.IsBlock ? "BlockDevice" : "Directory");
+        var path = source.Persistent!.Spec!.Local!.Path;
+        if (!source.IsBlock && !Path.Exists(path))
+            throw VolumeException.InStep("MountVolume.NewMounter initialization", source.SpecName, $"path \"{path}\" does not exist");
+        HostPathType.Check(path, source.IsBlock ? "BlockDevice" : "Directory");
         if (source.FolderLimit is { } limit && !context.MayBeInUse && isScarce(path)
             && DiskUsage.Of(path, cancellationToken).Bytes is var used && used > limit)
             throw new VolumeException(Refuse($"the volume is full: it contains {used} bytes, and its claim requests {limit}"));
