@@ -5,7 +5,7 @@ internal static class CompareCommand
 {
     private const string Usage = """
         Usage: mk compare [--peer PATH | --odd PATH | --accept]
-               mk compare kubectl [--help]
+               mk compare kubectl | scheduler | controllers | kubelet [--help]
 
         Sends recorded requests to our API server, and prints the answers that differ from those of kube-apiserver, by cause.
 

@@ -54,3 +54,14 @@
   minikube: >-
     A deleted claim is not bound. A local volume is bound only on the selected node, and is not offered to others if its claim got another volume. A `volumeName` that a webhook changes is checked. A deleted node is selected anew.
   gains: Whoever uses local volumes. A pod does not wait for a node that is gone, or follow a volume that it did not ask for.
+- component: controllers
+  name: cronjob-keeps-its-schedule
+  kubernetes: >-
+    A CronJob with `@every` never starts a Job if its `startingDeadlineSeconds` is shorter than the interval. One whose Job's name is taken by another owner stops until it is changed.
+  minikube: Both keep their schedule.
+  gains: Whoever relies on these Jobs.
+- component: controllers
+  name: template-hashes
+  kubernetes: The labels `pod-template-hash` and `controller-revision-hash` are computed from Go's form of the template.
+  minikube: They have other values, which do not change between releases.
+  gains: Whoever upgrades MiniKube. No pod is restarted.

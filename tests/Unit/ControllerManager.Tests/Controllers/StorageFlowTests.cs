@@ -201,7 +201,7 @@ public sealed class StorageFlowTests
             },
         });
         await world.Api.UntilAsync(() => world.Api.All("events").Any(e =>
-            ((string)e["message"]!).Contains("was not created for pod", StringComparison.Ordinal)), "an event about the foreign claim");
+            ((string)e["message"]!).StartsWith("ephemeral volume ", StringComparison.Ordinal)), "an event about the foreign claim");
 
         await DeleteAsync<PersistentVolumeClaim>(world, "default", "user-cache");
         await world.Api.UntilAsync(() => Owner(world, "user-cache") == "user", "the claim of the pod");

@@ -194,8 +194,11 @@ public sealed class AttachDetachController : KeyedController
     {
         if (volumes.Count == 0) return;
         foreach (var (pod, volume) in UsersOf(node, volumes))
-            Events.Event(pod, "Warning", "FailedAttachVolume",
-                $"Multi-Attach error for volume \"{volume.Name}\" Volume is already exclusively attached to one node and can't be attached to another");
+        {
+            var others = _attachments.ByIndex(ByVolume, volume.Name).Select(a => a.Spec?.NodeName ?? "").Where(other => other != node);
+            Pod[] users = [.. others.SelectMany(other => UsersOf(other, [volume])).Select(user => user.Pod)];
+            Events.Event(pod, "Warning", "FailedAttachVolume", AttachmentPlan.MultiAttachError(volume, users));
+        }
     }
 
     private IEnumerable<(Pod Pod, PersistentVolume Volume)> UsersOf(string node, IReadOnlyCollection<PersistentVolume> volumes) =>

@@ -41,6 +41,12 @@ public sealed record AttachmentPlan(IReadOnlyList<PersistentVolume> Attach, IRea
     public static bool IsExclusive(PersistentVolume volume) =>
         volume.Spec?.AccessModes?.Any(m => m is "ReadWriteMany" or "ReadOnlyMany") != true;
 
+    /// <param name="users">The pods that need the volume on other nodes. They share its claim, so they are in one namespace.</param>
+    internal static string MultiAttachError(PersistentVolume volume, IReadOnlyCollection<Pod> users) =>
+        $"Multi-Attach error for volume \"{volume.Name}\" " + (users.Count == 0
+            ? "Volume is already exclusively attached to one node and can't be attached to another"
+            : $"Volume is already used by pod(s) {string.Join(", ", users.Select(pod => pod.Name).Order(StringComparer.Ordinal))}");
+
     private static bool HasHandleOf(VolumeAttachment attachment, PersistentVolume volume) =>
         volume.Spec?.Csi is { } csi && attachment.Spec is { } spec && spec.Attacher == csi.Driver
             && attachment.Name == VolumeAttachments.NameOf(csi.VolumeHandle, csi.Driver, spec.NodeName);

@@ -30,8 +30,7 @@ public sealed class EphemeralVolumeController : KeyedController
         if (_pods.Get(key) is not { IsActive: true } pod) return;
         foreach (var volume in pod.Spec?.Volumes ?? [])
         {
-            if (volume.Ephemeral?.VolumeClaimTemplate is { } template)
-                await EnsureAsync(pod, PodClaim.Of(pod, volume)!, template, cancellationToken);
+            if (volume.Ephemeral is { VolumeClaimTemplate: not null }) await EnsureAsync(pod, volume, cancellationToken);
         }
     }
 
@@ -45,13 +44,14 @@ public sealed class EphemeralVolumeController : KeyedController
         foreach (var pod in _pods.Naming(claim)) Enqueue(pod);
     }
 
-    private async Task EnsureAsync(Pod pod, PodClaim claim, PersistentVolumeClaimTemplate template, CancellationToken cancellationToken)
+    private async Task EnsureAsync(Pod pod, Volume volume, CancellationToken cancellationToken)
     {
+        var claim = PodClaim.Of(pod, volume)!;
+        var template = volume.Ephemeral!.VolumeClaimTemplate!;
         if (_claims.Get(pod.Namespace, claim.Name) is { } known)
         {
             // The pod must not get the data of a claim that somebody else created. It waits until that is deleted.
-            if (!claim.IsOwned(known, pod))
-                Events.Event(pod, "Warning", "FailedBinding", $"PVC {known.Key} was not created for pod {pod.Key} (pod is not owner)");
+            if (!claim.IsOwned(known, pod)) Warn($"PVC {known.Key} was not created for pod {pod.Key} (pod is not owner)");
             return;
         }
 
@@ -76,8 +76,10 @@ public sealed class EphemeralVolumeController : KeyedController
         }
         catch (StatusException e) when (!e.IsNamespaceTerminating)
         {
-            Events.Event(pod, "Warning", "FailedBinding", $"ephemeral volume controller: create PVC {claim.Name}: {e.Message}");
+            Warn($"create PVC {claim.Name}: {e.Message}");
             throw;
         }
+
+        void Warn(string why) => Events.Event(pod, "Warning", "FailedBinding", $"ephemeral volume {volume.Name}: {why}");
     }
 }

@@ -28,4 +28,9 @@ public sealed class AttachmentPlanTests
         Assert.Equal([old], plan.Detach);
         Assert.Empty(plan.Attach);
     }
+
+    [Fact]
+    public void The_error_of_a_second_attachment_names_the_pods_that_use_the_volume() =>
+        Assert.Equal("Multi-Attach error for volume \"v\" Volume is already used by pod(s) a, b",
+            AttachmentPlan.MultiAttachError(new() { Metadata = new() { Name = "v" } }, [Scenario.Pod("b"), Scenario.Pod("a")]));
 }
