@@ -12,6 +12,8 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.StatefulSets;
 /// <summary>Runs the pods of StatefulSets, which have stable names and volume claims.</summary>
 public sealed class StatefulSetController : KeyedController
 {
+    private static readonly ClaimFilter<ControllerRevision> NeverReleased = new() { MayRelease = _ => false };
+
     private readonly ILister<StatefulSet> _sets;
     private readonly OwnedObjects<StatefulSet, Pod> _pods;
     private readonly OwnedObjects<StatefulSet, ControllerRevision> _revisions;
@@ -39,8 +41,9 @@ public sealed class StatefulSetController : KeyedController
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_sets.Get(key) is not { Spec.Template: { } template } set) return;
-        var (pods, _) = await _pods.ClaimAsync(set, cancellationToken, mayAdopt: p => StatefulPods.OrdinalOf(set, p) is not null);
-        var (known, _) = await _revisions.ClaimAsync(set, cancellationToken);
+        var members = new ClaimFilter<Pod> { IsMember = p => StatefulPods.OrdinalOf(set, p) is not null };
+        var (pods, _) = await _pods.ClaimAsync(set, members, cancellationToken);
+        var (known, _) = await _revisions.ClaimAsync(set, NeverReleased, cancellationToken);
         var revisions = RevisionPlan.ForStatefulSet(set, template, known, pods.Select(StatefulPods.RevisionOf).ToHashSet());
         if (!set.IsBeingDeleted && !await _revisionWriter.TryApplyAsync(set, set.Spec.Selector, revisions, cancellationToken))
         {

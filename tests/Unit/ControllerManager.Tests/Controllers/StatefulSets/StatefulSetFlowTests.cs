@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Controllers.Ownership;
 using static MiniKube.ControllerManager.Tests.Scenario;
 
 namespace MiniKube.ControllerManager.Tests.Controllers.StatefulSets;
@@ -91,6 +92,18 @@ public sealed class StatefulSetFlowTests
 
         await UntilEventAsync(world, "Normal SuccessfulDelete Delete Pod db-0 in StatefulSet db successful");
         Assert.DoesNotContain(world.All<Event>(), e => e.Type == "Warning");
+    }
+
+    [Fact]
+    public async Task A_pod_whose_name_has_no_ordinal_is_released()
+    {
+        await using var world = NewWorld();
+        var set = await world.CreateAsync(Database());
+        var pod = WholePod("other");
+
+        await world.CreateAsync(pod with { Metadata = pod.Metadata! with { OwnerReferences = [ControllerReference.To(set)] } });
+
+        await world.UntilCachedAsync<Pod>(p => p.Name == "other" && p.ControllerRef is null);
     }
 
     private static ControllerWorld NewWorld(TimeProvider? time = null) =>
