@@ -72,4 +72,7 @@ public sealed record ControllerManagerOptions
     [Flag("use-service-account-credentials",
         "Accepted for compatibility; all controllers use the identity of the controller manager, each with a user agent of its own.")]
     public bool UseServiceAccountCredentials { get; init; }
+
+    /// <summary>Replaces the failed pods of Jobs without a back-off. Only a host sets this.</summary>
+    public bool SkipJobBackoff { get; init; }
 }

@@ -41,7 +41,7 @@ public static class ControllerTable
         new("replicationcontroller-controller", c => new ReplicationControllers(c)),
         new("statefulset-controller", c => new StatefulSetController(c)),
         new("daemonset-controller", c => new DaemonSetController(c)),
-        new("job-controller", guarded.Jobs),
+        new("job-controller", c => guarded.Jobs(c, options.SkipJobBackoff)),
         new("ttl-after-finished-controller", c => new TtlAfterFinishedController(c)),
         new("cronjob-controller", c => new CronJobController(c)),
         new("horizontal-pod-autoscaler-controller", c => new PodAutoscalerController(c, options.Autoscaler)),

@@ -32,9 +32,9 @@ internal sealed class GuardedControllers(bool protections)
     public NamespaceController Namespaces(ControllerContext context) =>
         new(context, protections ? new ContentLimits() : new NoContentLimits());
 
-    public JobController Jobs(ControllerContext context) => protections
+    public JobController Jobs(ControllerContext context, bool skipBackoff) => protections
         ? new(context, ObservedPodEnds.Watch(context), JobIndexLabels.Trust)
-        : new(context, new PodEndTimes(), pod => pod);
+        : new(context, new PodEndTimes { AreLongAgo = skipBackoff }, pod => pod);
 
     public EndpointSliceController EndpointSlices(ControllerContext context, int maxPerSlice) => new(context, maxPerSlice, EndpointGuard);
 

@@ -104,6 +104,7 @@ internal sealed class CopyCluster : IAsyncDisposable
             NodeStartupGracePeriod = Never,
             NodeEvictionRate = 1e6,
             SecondaryNodeEvictionRate = 1e6,
+            SkipJobBackoff = true,
         };
         var scheduler = new ControlPlane.Scheduler.Configuration.SchedulerOptions
         {

@@ -11,6 +11,9 @@ public sealed class PodEndTimes
 {
     private readonly ConcurrentDictionary<string, DateTimeOffset> _firstSeen = new(StringComparer.Ordinal);
 
+    /// <summary>Whether each pod counts as having ended so long ago that its back-off is over.</summary>
+    public bool AreLongAgo { get; init; }
+
     public void Observe(Pod pod, DateTimeOffset now)
     {
         if (pod.IsTerminal) _firstSeen.TryAdd(pod.Uid, now);
@@ -21,6 +24,7 @@ public sealed class PodEndTimes
     /// <param name="pod">A pod that is terminal or being deleted.</param>
     public DateTimeOffset Of(Pod pod, DateTimeOffset now)
     {
+        if (AreLongAgo) return DateTimeOffset.MinValue;
         var reported = Reported(pod);
         var latest = pod.IsTerminal ? now : pod.Metadata?.DeletionTimestamp?.Value ?? now;
         if (_firstSeen.TryGetValue(pod.Uid, out var seen)) latest = seen;
