@@ -13,7 +13,7 @@
 - component: controllers
   name: current-statuses
   kubernetes: >-
-    A disruption budget, a Service's endpoints and an autoscaler notice some changes only at their next update. Examples are a new number of replicas, a second budget for a pod, and a node's new zone.
+    A disruption budget, a Service's endpoints and an autoscaler notice some changes only at their next update. Examples are a new number of replicas, a second budget for a pod, an unready pod that fails, and a node's new zone.
   minikube: >-
     They are updated at once. A budget reads the scale of a custom resource every 30 seconds, and fails if that takes more than 5.
   gains: Whoever drains a node. No eviction is allowed by an outdated count.
@@ -27,9 +27,9 @@
 - component: controllers
   name: careful-deletions
   kubernetes: >-
-    Owners in a circle of foreground deletions lose `blockOwnerDeletion`. A namespace's quotas are deleted with its other objects, and a resource whose list answers 404 counts as empty. A finalizer or owner reference that a webhook restores is not removed again.
+    Owners in a circle of foreground deletions lose `blockOwnerDeletion`. A namespace's quotas are deleted with its other objects, and a resource whose list answers 404 counts as empty. A finalizer or owner reference that a webhook restores is not removed again. A StatefulSet that is deleted in the foreground creates its revision again.
   minikube: >-
-    One owner of the circle stops waiting after a second. Quotas go last, and the namespace waits until discovery no longer shows the resource. The controller tries again at least once a minute, and an orphaning deletion waits for it.
+    One owner of the circle stops waiting after a second. Quotas go last, and the namespace waits until discovery no longer shows the resource. The controller tries again at least once a minute, and an orphaning deletion waits for it. The StatefulSet creates nothing new.
   gains: Whoever deletes an owner or a namespace. No orphan is deleted by mistake, and no object outlives its namespace.
 - component: controllers
   name: resource-claim-names

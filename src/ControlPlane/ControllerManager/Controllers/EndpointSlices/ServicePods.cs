@@ -47,9 +47,10 @@ public static class ServicePods
     public static string? Hostname(Pod pod, Service service) =>
         pod.Spec is { Hostname: { Length: > 0 } hostname } spec && spec.Subdomain == service.Name ? hostname : null;
 
-    /// <summary>Whether the endpoints of the two states of a pod could differ.</summary>
+    /// <summary>Whether the endpoints of the two states of a pod could differ. As in Kubernetes, each change of a terminating pod
+    /// counts.</summary>
     public static bool Differ(Pod old, Pod now) =>
-        old.IsTerminal != now.IsTerminal || old.IsReady != now.IsReady || old.IsBeingDeleted != now.IsBeingDeleted
+        old.IsTerminal != now.IsTerminal || old.IsReady != now.IsReady || now.IsBeingDeleted
         || IpFamily.All.Any(f => f.AddressOf(old) != f.AddressOf(now)) || old.Spec?.NodeName != now.Spec?.NodeName
         || !SameLabels(old.Labels, now.Labels);
 

@@ -47,7 +47,7 @@ public sealed class TaintEvictionController : KeyedController
     {
         _failures.TryRemove(key, out var earlier);
         _waiting.TryRemove(key, out var waited);
-        if (_pods.Get(key) is not { } pod || IsEvicted(pod) || DeadlineOf(pod, earlier) is not { } deadline)
+        if (_pods.Get(key) is not { } pod || DeadlineOf(pod, earlier) is not { } deadline)
         {
             if (waited is not null)
                 Events.Event(new Pod { Metadata = waited }, "Normal", "TaintManagerEviction", $"Cancelling deletion of Pod {key}");
@@ -59,6 +59,7 @@ public sealed class TaintEvictionController : KeyedController
             EnqueueAt(key, deadline);
             return;
         }
+        if (IsEvicted(pod)) return;
         Events.Event(pod, "Normal", "TaintManagerEviction", $"Marking for deletion Pod {key}");
         var condition = DisruptionTarget.Patch(pod, Reason, "Taint manager: deleting due to NoExecute taint", Now);
         await DisruptedPods.DeleteAsync(Client, pod, condition, cancellationToken);
