@@ -54,6 +54,7 @@ public sealed class DeviceTests
         second.Play();
 
         Assert.Equal(("Failed", "UnexpectedAdmissionError"), (second.Pod.Phase, second.Pod.Status!.Reason));
+        Assert.True(second.Pod.Status is { Conditions: null, ContainerStatuses: null, HostIP: null });
         Assert.Contains("Requested: 2, Available: 1", Assert.Single(second.Warnings), StringComparison.Ordinal);
     }
 
