@@ -6,9 +6,16 @@ public sealed class CommandTests
     [Fact]
     public async Task A_command_runs_like_its_container_and_can_print_more_than_the_runtime_would_return()
     {
-        await using var node = await StartAsync(60, "echo $(id -u) $A $PWD $(grep CapBnd /proc/self/status) >&2; "
-            + "dd if=/dev/zero bs=1M count=40; exit 1");
+        await using var node = await StartAsync(60, "echo $(id -u) $A $PWD $(grep CapBnd /proc/self/status); "
+            + "dd if=/dev/zero bs=1M count=20; dd if=/dev/zero bs=1M count=20 >&2; exit 1");
         await node.HearAsync("Readiness probe failed: 7 b /bin CapBnd: 0000000000000000");
+    }
+
+    [Fact]
+    public async Task The_standard_error_of_a_command_follows_its_output()
+    {
+        await using var node = await StartAsync(60, "printf second >&2; printf first-; exit 1");
+        await node.HearAsync("Readiness probe failed: first-second");
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -12,6 +13,7 @@ namespace MiniKube.Node.Kubelet.Model;
 public static class StaticManifest
 {
     public const int MaxBytes = 3 << 20;
+    private const string ConfigSeen = "kubernetes.io/config.seen";
 
     /// <summary>Whether the pod comes from a file of this node.</summary>
     public static bool IsStatic(Pod pod) => pod.Annotations.GetValueOrDefault(RuntimeLabels.ConfigSource) == "file";
@@ -55,11 +57,12 @@ public static class StaticManifest
     }
 
     /// <summary>What the API server shows of a static pod.</summary>
-    public static Pod Mirror(Pod pod, KubeNode? node)
+    public static Pod Mirror(Pod pod, KubeNode? node, DateTimeOffset now)
     {
         var annotations = new Dictionary<string, string>(pod.Annotations,
             StringComparer.Ordinal)
         { [RuntimeLabels.ConfigMirror] = pod.Uid };
+        annotations[ConfigSeen] = now.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fffffff'00Z'", CultureInfo.InvariantCulture);
         return pod with
         {
             Status = null,

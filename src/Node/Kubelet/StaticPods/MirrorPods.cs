@@ -76,7 +76,7 @@ public sealed class MirrorPods(StaticPodSource? files, ApiPodSource api, PodMana
     {
         if (!_pairs.TryGetValue(key, out var pair)) return Task.CompletedTask;
         var (pod, mirror, owner) = pair;
-        if (mirror is null) return CreateAsync(StaticManifest.Mirror(pod!, owner), cancellationToken);
+        if (mirror is null) return CreateAsync(StaticManifest.Mirror(pod!, owner, time.GetUtcNow()), cancellationToken);
         if (pod is null || mirror.IsBeingDeleted || mirror.Annotations[RuntimeLabels.ConfigMirror] != pod.Uid
             || (mirror.IsTerminal && !pod.IsTerminal))
         {

@@ -58,13 +58,13 @@ public static class ContainerStatuses
     private static ContainerStatus WithResources(ContainerStatus status, PodStatusInputs inputs, Container container,
         ContainerRecord? record)
     {
-        // After a resize, quotas and a restarted kubelet must know what even a container that was never created has been granted.
-        if (status.ContainerID is null && inputs.Pod.Metadata?.Generation is null or 1) return status;
+        // During a resize, quotas and a restarted kubelet must know what even a container that was never created has been granted.
+        if (status.ContainerID is null && inputs is { Pending: null, IsLoweringMemory: false }) return status;
         return status with
         {
             Resources = record is { IsRunning: true, Resources: { } actual } && !inputs.IsLoweringMemory
                 ? InheritedLimits.RemoveFrom(actual, inputs.Pod, container)
-                : container.Resources,
+                : container.Resources ?? new ResourceRequirements(),
             AllocatedResources = container.Resources?.Requests is { Count: > 0 } requests ? requests : null,
         };
     }

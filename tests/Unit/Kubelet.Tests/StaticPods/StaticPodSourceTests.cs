@@ -145,7 +145,8 @@ public sealed class StaticPodSourceTests : IAsyncLifetime
         using var api = new InMemoryApi();
         await using var client = api.Client("kubelet");
         var node = new Machinery.Api.Types.Core.Node { Metadata = new ObjectMeta { Name = "node-1", Uid = "n" } };
-        await client.Resource<Pod>().CreateAsync(StaticManifest.Mirror(StaticManifest.Parse(Manifest, "node-1"), node), stop.Token);
+        await client.Resource<Pod>().CreateAsync(StaticManifest.Mirror(StaticManifest.Parse(Manifest, "node-1"), node, default),
+            stop.Token);
         var services = _world.Services();
         var checkpoint = new PodCheckpoint(services.Paths, NullLogger.Instance);
         var pods = new PodManager(services, checkpoint, () => null);
@@ -173,7 +174,7 @@ public sealed class StaticPodSourceTests : IAsyncLifetime
         await using var client = api.Client("test");
         await using var slowed = InMemoryApi.Client("kubelet", webhook);
         var node = new Machinery.Api.Types.Core.Node { Metadata = new ObjectMeta { Name = "node-1", Uid = "n" } };
-        var mirror = StaticManifest.Mirror(StaticManifest.Parse(Manifest, "node-1"), node);
+        var mirror = StaticManifest.Mirror(StaticManifest.Parse(Manifest, "node-1"), node, default);
         for (var i = 0; i < 20; i++)
             await client.Resource<Pod>().CreateAsync(
                 mirror with { Metadata = mirror.Metadata! with { Namespace = "slow", Name = $"m{i}" } }, stop.Token);

@@ -43,7 +43,8 @@ public sealed class StaticPodTests
     {
         var pod = StaticManifest.Parse(Manifest, "node-1");
         var node = new MiniKube.Machinery.Api.Types.Core.Node { Metadata = new ObjectMeta { Name = "node-1", Uid = "n" } };
-        var mirror = StaticManifest.Mirror(pod, node);
+        var mirror = StaticManifest.Mirror(pod, node, Samples.Start);
+        Assert.Equal("2026-01-01T00:00:00.000000000Z", mirror.Annotations["kubernetes.io/config.seen"]);
         Assert.Equal(pod.Uid, mirror.Annotations[RuntimeLabels.ConfigMirror]);
         Assert.Null(mirror.Metadata!.Uid);
         Assert.Equal(("Node", "n"), (mirror.ControllerRef!.Kind, mirror.ControllerRef!.Uid));

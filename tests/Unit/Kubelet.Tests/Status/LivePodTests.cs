@@ -79,12 +79,14 @@ public sealed class LivePodTests
         var amounts = new Dictionary<string, Quantity> { ["memory"] = new("1Mi") };
         var sized = Main with { Resources = new() { Requests = amounts, Limits = amounts } };
         var pod = Pod(sized, Container("other"));
+        pod = pod with { Metadata = pod.Metadata! with { Generation = 2 } };
 
         var pending = PodStatusBuilder.Build(Inputs(pod, State()));
         var running = PodStatusBuilder.Build(Inputs(pod, State(Running(sized), Running(Container("other")))));
 
         Assert.Equal((null, null), (pending.ContainerStatuses![0].Resources, pending.ContainerStatuses[0].AllocatedResources));
         Assert.Equal(amounts, running.ContainerStatuses![0].AllocatedResources);
+        Assert.Equal(new ResourceRequirements(), running.ContainerStatuses[1].Resources);
         Assert.Equal(amounts, pending.Resources!.Limits);
         Assert.Equal("""{"requests":{"memory":"1Mi"}}""", Encoding.UTF8.GetString(ApiJson.Serialize(running.Resources!)));
         var patch = Encoding.UTF8.GetString(StatusPatch.Between(pod with { Status = pending }, running)!);

@@ -36,7 +36,7 @@ public sealed class ContainerdCommands(
     public async Task<Cri.ExecSyncResponse> RunAsync(Pod pod, string containerId, IReadOnlyList<string> command, TimeSpan timeout,
         CancellationToken cancellationToken)
     {
-        var process = new ProcessRequest { ContainerId = containerId, ExecId = Guid.NewGuid().ToString("N") };
+        var process = new ProcessRequest { ContainerId = containerId, ExecId = Random.Shared.GetHexString(64, lowercase: true) };
         // A caller that cancels does not wait for the removal of the process, because the pod can delay that. The run may then fail,
         // because its pod is gone.
         var run = RunAsync(pod, process, command, timeout, cancellationToken);
