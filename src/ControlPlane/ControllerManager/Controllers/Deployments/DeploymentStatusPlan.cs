@@ -98,9 +98,10 @@ public static class DeploymentStatusPlan
         var who = current is null ? $"Deployment \"{deployment.Name}\"" : $"ReplicaSet \"{current.Name}\"";
         if (IsComplete(deployment, status))
             return Set(status, Progressing, "True", "NewReplicaSetAvailable", $"{who} has successfully progressed.", now);
-        // Unlike Kubernetes, this takes old pods after a complete rollout to mean that another has begun, so that its deadline applies
-        // even if it makes no progress at all.
-        if (known?.Reason == "NewReplicaSetAvailable" || MadeProgress(deployment.Status, status))
+        // Unlike Kubernetes, this counts it as progress if a new ReplicaSet asks for pods beside old ones after a complete rollout.
+        // Otherwise a rollout whose pods are all refused would have no deadline.
+        var hasBegun = known?.Reason == "NewReplicaSetAvailable" && current is not null && Rollout.SizeOf(current) > 0;
+        if (hasBegun || MadeProgress(deployment.Status, status))
         {
             var moved = Set(status with { Conditions = Without(status.Conditions, Progressing) }, Progressing, "True", "ReplicaSetUpdated",
                 $"{who} is progressing.", now);
