@@ -33,6 +33,14 @@ internal sealed record Difference(int Seed, int Step, string Fact, bool IsOurs)
 /// <param name="Differences">Each fact is reported only in the first step in which it differs.</param>
 internal sealed record Comparison(int Steps, IReadOnlyList<Difference> Differences)
 {
+    private static readonly string[] EventsOfLag =
+    [
+        "the object has been modified",
+        "\" already exists",
+        "CronJob MissingJob", // only the CronJob itself deletes its Jobs in a story
+        "PersistentVolumeClaim WaitForFirstConsumer", // a StatefulSet creates the pod right after the claim
+    ];
+
     public static Comparison Of(RecordedStory recorded, IReadOnlyList<Answer> answers)
     {
         var ours = new Run(answers);
@@ -49,7 +57,8 @@ internal sealed record Comparison(int Steps, IReadOnlyList<Difference> Differenc
             if (matching.Count == 0 && runs.Exists(run => !run.State.SetEquals(runs[0].State))) break;
             if (matching.Count > 0) runs = matching;
             Report(ours.Facts.Where(fact => !runs.Exists(run => run.Facts.Contains(fact))), isOurs: true);
-            Report(runs[0].Facts.Where(fact => !ours.Facts.Contains(fact) && runs.TrueForAll(run => run.Facts.Contains(fact))), false);
+            var missing = runs[0].Facts.Where(fact => !ours.Facts.Contains(fact) && !IsLostRace(fact));
+            Report(missing.Where(fact => runs.TrueForAll(run => run.Facts.Contains(fact))), isOurs: false);
             steps++;
             if (matching.Count == 0) break;
 
@@ -65,9 +74,9 @@ internal sealed record Comparison(int Steps, IReadOnlyList<Difference> Differenc
         return new Comparison(steps, differences);
     }
 
-    /// <summary>Whether the fact is an event about a conflict, which depends only on how far a cache happened to lag.</summary>
+    /// <summary>Whether the fact is an event that a controller records only while its cache lags.</summary>
     private static bool IsLostRace(string fact) =>
-        fact.StartsWith("events ", StringComparison.Ordinal) && fact.Contains("the object has been modified", StringComparison.Ordinal);
+        fact.StartsWith("events ", StringComparison.Ordinal) && EventsOfLag.Any(words => fact.Contains(words, StringComparison.Ordinal));
 
     private sealed class Run(IReadOnlyList<Answer> answers)
     {
@@ -84,7 +93,7 @@ internal sealed record Comparison(int Steps, IReadOnlyList<Difference> Differenc
             var answer = answers[_next++];
             Facts.ExceptWith([.. answer.Removed, .. _actions]);
             _actions = [.. answer.Actions.Select(action => $"state of step: {action}")];
-            Facts.UnionWith([.. answer.Added.Where(fact => !IsLostRace(fact)), .. _actions]);
+            Facts.UnionWith([.. answer.Added, .. _actions]);
             State = [.. Facts.Where(Observer.IsState)];
             return true;
         }

@@ -1,17 +1,113 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
 namespace MiniKube.Twins.Tests.Controllers;
 
-/// <summary>Recognizes the differences that remain on purpose.</summary>
+/// <summary>
+/// Recognizes the differences that remain on purpose. Where it can, a rule requires that the original's facts contradict each other, and
+/// that ours do not.
+/// </summary>
 internal static class ListedDifferences
 {
-    private static readonly (string Name, Rule Matches)[] Rules =
+    private static readonly (string Name, Func<Difference, Facts, Facts, bool> Matches)[] Rules =
     [
+        ("retries-within-a-minute", AvailabilityWaitsForRetry),
+        ("retries-within-a-minute", PodWaitsForFreedName),
+        ("job-status-during-backoff", JobMiscountsPods),
+        ("silent-node-pods", PodOfSilentNodeStaysReady),
+        ("current-statuses", BudgetMissesScaling),
+        ("current-statuses", EndedPodStaysEndpoint),
+        ("claims-and-volumes", DeletedClaimIsBound),
+        ("careful-deletions", DeletedStatefulSetCreatesRevision),
     ];
 
     /// <param name="ours">All our facts after the step.</param>
     /// <param name="original">All facts of a run of the original after the step.</param>
-    private delegate bool Rule(Difference difference, IReadOnlySet<string> ours, IReadOnlySet<string> original);
-
     /// <returns>The name of the entry in the list of differences, or null.</returns>
     public static string? NameOf(Difference difference, IReadOnlySet<string> ours, IReadOnlySet<string> original) =>
-        Array.Find(Rules, rule => rule.Matches(difference, ours, original)).Name;
+        Array.Find(Rules, rule => rule.Matches(difference, new Facts(ours), new Facts(original))).Name;
+
+    /// <summary>While pods are refused, the original does not notice the end of <c>minReadySeconds</c> before its next attempt.</summary>
+    private static bool AvailabilityWaitsForRetry(Difference difference, Facts ours, Facts original) =>
+        Is(difference.Cause, "^(deployments|replica.*): (status.(un)?availableReplicas|condition Available)$")
+        && original.Has("^replica.*: condition ReplicaFailure = True")
+        && ours.Sum("^replica.*: status.availableReplicas") > original.Sum("^replica.*: status.availableReplicas")
+        && ours.Sum("^replica.*: status.readyReplicas") == original.Sum("^replica.*: status.readyReplicas");
+
+    /// <summary>The original's StatefulSet does not notice that an orphan with its pod's name, or a stale claim, has gone.</summary>
+    private static bool PodWaitsForFreedName(Difference difference, Facts ours, Facts original)
+    {
+        if (!difference.IsOurs || Regex.Match(difference.Fact, @"^state of pod: (a-\d+) v\d Pending") is not { Success: true } pod)
+            return false;
+        var claim = $"^persistentvolumeclaims data-{pod.Groups[1]}:";
+        var hasLostClaim = original.Has($@"^state of step: .*\[{pod.Groups[1]} ") && ours.Has(claim) && !original.Has(claim);
+        return hasLostClaim || original.Has(@"^state of step: (remove|delete by force) \[a-\d+ .* orphan");
+    }
+
+    /// <summary>While its status is refused, the original also keeps the finalizers of the pods that it could not count.</summary>
+    private static bool JobMiscountsPods(Difference difference, Facts ours, Facts original)
+    {
+        var keepsRemovedPod = difference.Cause == "state of pod" && original.Count(" removed") > ours.Count(" removed");
+        var isAffected = keepsRemovedPod || Is(difference.Cause, "^(jobs: status.*|pods: finalizers)$");
+        var missesFailure = ours.Sum("^jobs a: status.ready") > 0 && original.Has("^state of pod: .* Failed terminating removed")
+            && original.Sum("^jobs a: status.failed =") < ours.Sum("^jobs a: status.failed =");
+        return isAffected && ours.Has("^jobs a: status.active") && CountsRightly(ours) && (!CountsRightly(original) || missesFailure);
+
+        static bool CountsRightly(Facts facts) =>
+            facts.Sum("^jobs a: status.active") == facts.Count(@"^state of pod: \S+ v1 (Pending|Running)(?!.*(terminating|orphan))");
+    }
+
+    private static bool PodOfSilentNodeStaysReady(Difference difference, Facts ours, Facts original)
+    {
+        return difference.Cause == "state of pod" && HasSuchPod(original) && !HasSuchPod(ours)
+            && ours.Count("^state of pod:") == original.Count("^state of pod:");
+
+        static bool HasSuchPod(Facts facts) => Enumerable.Range(0, 3).Any(node =>
+            facts.Has($"^state of node: node{node} Ready=Unknown") && facts.Has($"^state of pod: .* ready .*node{node}"));
+    }
+
+    /// <summary>The original's budget keeps the previous number of replicas until a pod changes.</summary>
+    private static bool BudgetMissesScaling(Difference difference, Facts ours, Facts original)
+    {
+        const string Expected = "^poddisruptionbudgets a: status.expectedPods";
+        var replicas = ours.Sum("^(deployments|statefulsets|replicasets|replicationcontrollers) a: spec.replicas");
+        return Is(difference.Cause, "^poddisruptionbudgets: (status.(expectedPods|desiredHealthy|disruptionsAllowed)|condition .*)$")
+            && ours.Sum(Expected) == replicas && original.Sum(Expected) != replicas;
+    }
+
+    /// <summary>The original does not notice the end of a pod that was not ready before.</summary>
+    private static bool EndedPodStaysEndpoint(Difference difference, Facts ours, Facts original)
+    {
+        const string Endpoints = "^endpoint(s|slices) .*: (subsets|endpoints) = ";
+        return Is(difference.Cause, "^endpoint(s|slices): (subsets|endpoints|ports)$")
+            && ours.Has(@"^state of pod: \S+ v\d (Failed|Succeeded)")
+            && original.Occurrences(Endpoints, "targetRef") > ours.Occurrences(Endpoints, "targetRef");
+    }
+
+    private static bool DeletedClaimIsBound(Difference difference, Facts ours, Facts original) =>
+        difference is { IsOurs: false, Cause: "persistentvolumeclaims: spec.volumeName" }
+        && ours.Has($"^{difference.Fact.Split(':')[0]}: deleted = true");
+
+    private static bool DeletedStatefulSetCreatesRevision(Difference difference, Facts ours, Facts original) =>
+        !difference.IsOurs && difference.Fact.StartsWith("controllerrevisions ", StringComparison.Ordinal)
+        && original.Has("^statefulsets a: finalizers = .*foregroundDeletion") && !ours.Has("^controllerrevisions ");
+
+    private static bool Is(string text, string pattern) => Regex.IsMatch(text, pattern);
+
+    private sealed class Facts(IReadOnlySet<string> facts)
+    {
+        public bool Has(string pattern) => facts.Any(fact => Is(fact, pattern));
+
+        /// <summary>The number of objects that have a matching fact.</summary>
+        public int Count(string pattern) => Matching(pattern)
+            .Sum(fact => Regex.Match(fact, @"\(x(\d+)\)$") is { Success: true } times ? Number(times.Groups[1].Value) : 1);
+
+        public int Sum(string pattern) => Matching(pattern).Sum(fact => Number(fact.Split(" = ")[1]));
+
+        public int Occurrences(string pattern, string word) => Matching(pattern).Sum(fact => fact.AsSpan().Count(word));
+
+        private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+
+        private IEnumerable<string> Matching(string pattern) => facts.Where(fact => Is(fact, pattern));
+    }
 }

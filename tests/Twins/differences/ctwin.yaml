@@ -1,6 +1,6 @@
 - component: controllers
   name: progress-deadline-of-every-rollout
-  kubernetes: A rollout to an earlier template that makes no progress at all keeps the reason NewReplicaSetAvailable, and never times out.
+  kubernetes: A rollout to an earlier template whose pods are all refused keeps the reason NewReplicaSetAvailable, and never times out.
   minikube: The reason becomes ReplicaSetUpdated, and the progress deadline applies.
   gains: Whoever waits for a rollback in a pipeline. `kubectl rollout status` fails at the deadline instead of waiting forever.
 - component: controllers
@@ -12,6 +12,8 @@
   gains: Whoever scales during a rollout, or has an autoscaler. The next release does not hang.
 - component: controllers
   name: retries-within-a-minute
-  kubernetes: After a refused write, the pause before the next attempt doubles up to 17 minutes. Some controllers give up after 15 attempts.
-  minikube: The pause doubles up to a minute, and the controller keeps trying.
+  kubernetes: >-
+    After a refused write, the pause before the next attempt doubles up to 17 minutes. Meanwhile a ReplicaSet does not notice the end of
+    `minReadySeconds`, or a StatefulSet that a pod or claim in its way has gone. Some controllers give up after 15 attempts.
+  minikube: The pause doubles up to a minute, such changes are noticed at once, and the controller keeps trying.
   gains: Whoever raises a quota or repairs a webhook. The missing pods appear within a minute.

@@ -42,7 +42,8 @@ internal sealed class Observer(IStoryCluster cluster, string ns, Names names)
 
     /// <summary>Whether later steps depend on the fact, so that two runs that differ in it cannot be compared further.</summary>
     public static bool IsState(string fact) =>
-        fact.StartsWith("state ", StringComparison.Ordinal) || fact.Contains(": spec.replicas = ", StringComparison.Ordinal);
+        fact.StartsWith("state ", StringComparison.Ordinal) || fact.Contains(": spec.replicas = ", StringComparison.Ordinal)
+        || fact.Contains(": spec.volumeName = ", StringComparison.Ordinal);
 
     public StoryView View()
     {

@@ -15,6 +15,7 @@ internal sealed partial class Player
         var chosen = nodes[dice % nodes.Length];
         _actions.Add($"{act} [{_names.Normalize(chosen.Name)} {chosen.State}]");
         foreach (var request in RequestsFor(act, chosen)) await SendAsync(request, null);
+        await PauseAsync();
         return true;
     }
 

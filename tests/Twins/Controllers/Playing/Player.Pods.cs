@@ -47,7 +47,8 @@ internal sealed partial class Player
             Act.StartUnready => canStart && pod.Phase == "Pending",
             Act.BecomeUnready => isRunning && pod.IsReady,
             Act.Restart => isRunning,
-            Act.Succeed or Act.Fail or Act.FailWith42 or Act.Reject => hasKubelet && isActive && pod.IsBound,
+            Act.Succeed or Act.Fail or Act.FailWith42 => hasKubelet && isActive && pod.IsBound,
+            Act.Reject => hasKubelet && isActive && pod.Node.Length > 0,
             Act.Stop => isStopping && !pod.HasEnded,
             Act.Delete or Act.Evict => !pod.IsTerminating,
             Act.ForceDelete => !pod.IsRemoved,
@@ -87,13 +88,8 @@ internal sealed partial class Player
 
     private async Task RunAsync(PodView pod, StoryView view, int dice, bool isReady, int restartCount, string description)
     {
-        if (!pod.IsBound)
-        {
-            string[] nodes = pod.Node.Length > 0 ? [pod.Node] : [.. view.Nodes.Where(IsSchedulable).Select(node => node.Name)];
-            var target = new { name = nodes.Length == 0 ? Story.SharedNode : nodes[dice % nodes.Length] };
-            await SendAsync(Request.Create($"pods/{pod.Name}/binding", new { metadata = new { name = pod.Name }, target }), null);
-        }
-
+        string[] nodes = pod.Node.Length > 0 ? [pod.Node] : [.. view.Nodes.Where(IsSchedulable).Select(node => node.Name)];
+        await BindAsync(pod, nodes.Length == 0 ? Story.SharedNode : nodes[dice % nodes.Length]);
         var now = Stamp(_cluster.Now);
         var isNew = pod.Phase == "Pending";
         var ip = isNew ? $"10.1.0.{++_addresses}" : null;
@@ -109,8 +105,12 @@ internal sealed partial class Player
         await SendAsync(Request.Patch($"pods/{pod.Name}/status", new { status }), description);
     }
 
-    private Task EndAsync(PodView pod, int exitCode, bool isOld, string which, bool isEvicted = false)
+    private Task BindAsync(PodView pod, string node) => pod.IsBound ? Task.CompletedTask : SendAsync(
+        Request.Create($"pods/{pod.Name}/binding", new { metadata = new { name = pod.Name }, target = new { name = node } }), null);
+
+    private async Task EndAsync(PodView pod, int exitCode, bool isOld, string which, bool isEvicted = false)
     {
+        await BindAsync(pod, pod.Node);
         var now = Stamp(_cluster.Now);
         var terminated = new { exitCode, finishedAt = isOld ? Story.LongAgo : now };
         var unready = Condition("Ready", false, now);
@@ -122,7 +122,7 @@ internal sealed partial class Player
             containerStatuses = new[] { ContainerStatus(false, pod.Restarts, new { terminated }) },
         };
         var description = $"{(isEvicted ? "the kubelet evicts" : "end")} {which} with exit code {exitCode}{(isOld ? ", long ago" : "")}";
-        return SendAsync(Request.Patch($"pods/{pod.Name}/status", new { status }), description);
+        await SendAsync(Request.Patch($"pods/{pod.Name}/status", new { status }), description);
     }
 
     /// <summary>As a kubelet does, this reports the end of the pod first. A controller may then remove it before the kubelet.</summary>

@@ -18,7 +18,7 @@ internal sealed class StoryView
         Pods =
         [
             .. pods.OrderBy(pod => $"{pod.State} {names.Normalize(pod.Node)}", StringComparer.Ordinal)
-                .ThenBy(pod => pod.Times, StringComparer.Ordinal),
+                .ThenBy(pod => pod.Details, StringComparer.Ordinal),
         ];
 
         string StatesOn(NodeView node) =>
@@ -48,7 +48,7 @@ internal sealed class PodView(JsonObject pod, Names names)
             ?["matchFields"]?[0]?["values"]?[0]
         ?? "";
 
-    public bool IsReady => (string?)Ready?["status"] == "True";
+    public bool IsReady => (string?)Condition("Ready")?["status"] == "True";
 
     public bool IsTerminating => pod["metadata"]!["deletionTimestamp"] is not null;
 
@@ -75,9 +75,11 @@ internal sealed class PodView(JsonObject pod, Names names)
     }.OfType<string>());
 
     /// <summary>Orders the pods that are in the same state.</summary>
-    public string Times => $"{Ready?["lastTransitionTime"]} {pod["metadata"]!["creationTimestamp"]}";
+    public string Details =>
+        $"{Condition("DisruptionTarget")?["reason"]} {Condition("Ready")?["lastTransitionTime"]} {pod["metadata"]!["creationTimestamp"]}";
 
-    private JsonNode? Ready => pod["status"]?["conditions"]?.AsArray().FirstOrDefault(condition => (string?)condition!["type"] == "Ready");
+    private JsonNode? Condition(string type) =>
+        pod["status"]?["conditions"]?.AsArray().FirstOrDefault(condition => (string?)condition!["type"] == type);
 }
 
 internal sealed class NodeView(JsonObject node)

@@ -3,12 +3,14 @@ using System.Globalization;
 using System.IO.Pipelines;
 using System.Net;
 using System.Text;
+using System.Text.Json;
 using System.Web;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Subresources;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Patch;
@@ -27,6 +29,8 @@ internal sealed class StoryApi(StoryStore store, Func<string, string?> metrics, 
     private static readonly Dictionary<string, string?> DiscoveryDocuments = ((string[])["/api", "/apis"]).ToDictionary(path => path,
         path => Discovery.Answer(path, type => type.Plural == "services" || Observer.Resources.Contains(type.Plural)));
 
+    private static readonly ILookup<string, ResourceType> Roots = BuiltInResources.All.ToLookup(type => type.Root);
+
     private readonly List<PipeWriter> _watches = [];
 
     public void EndWatches()
@@ -37,13 +41,14 @@ internal sealed class StoryApi(StoryStore store, Func<string, string?> metrics, 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var path = request.RequestUri!.AbsolutePath;
-        if ((DiscoveryDocuments.GetValueOrDefault(path) ?? metrics(path)) is { } document)
+        if ((DiscoveryDocuments.GetValueOrDefault(path) ?? metrics(path) ?? ResourceList(path)) is { } document)
             return Answer(HttpStatusCode.OK, Encoding.UTF8.GetBytes(document));
         try
         {
             var target = ApiPath.Parse(path) ?? throw ApiErrors.PathNotFound();
             var context = store.Context(store.Resource(target.Kind.Group, target.Kind.Plural), target.Namespace, target.Name,
                 target.Subresource);
+            if (context.Subresource.Length > 0 && context.Resource.Subresource(context.Subresource) is null) throw ApiErrors.PathNotFound();
             if (request.Method == HttpMethod.Get) return Read(context, request.RequestUri.Query);
             var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken);
             log?.Invoke($"{request.Headers.UserAgent} {request.Method} {path}");
@@ -55,6 +60,14 @@ internal sealed class StoryApi(StoryStore store, Func<string, string?> metrics, 
             log?.Invoke($"    {e.Code} {e.Message}");
             return Answer((HttpStatusCode)e.Code, e.ToUtf8Json());
         }
+    }
+
+    /// <summary>The names of the resources and subresources of a group version. Null for other paths.</summary>
+    private static string? ResourceList(string path)
+    {
+        if (!Roots.Contains(path)) return null;
+        var names = Roots[path].SelectMany(type => type.Subresources.Select(sub => $"{type.Plural}/{sub.Name}").Prepend(type.Plural));
+        return JsonSerializer.Serialize(new { resources = names.Select(name => new { name }) });
     }
 
     private static HttpResponseMessage Answer(HttpStatusCode code, byte[] json) =>

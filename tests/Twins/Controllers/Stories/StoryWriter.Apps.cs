@@ -90,12 +90,22 @@ internal sealed partial class StoryWriter
             revisionHistoryLimit = OneOf(0, 1, 10),
             updateStrategy = OneOf(null, new { type = "OnDelete" }, Rolling(0, 2), Rolling(0, "100%"), Rolling(1, 0), Rolling("100%", 0)),
         };
+        var create = Request.Create("daemonsets", new { metadata = Metadata, spec });
+        if (nodes == 1 && Chance(50))
+        {
+            // The kubelet rejects every pod, so that the back-off grows.
+            Begin(create);
+            Choices(1, Act.Reject);
+            DrawSteps();
+            return;
+        }
+
         PodChoices();
         RolloutChoice(6, "daemonsets");
         Choices(2, Act.Reject, Act.RelabelNode, Act.Untaint);
         Choices(1, Act.TaintNoSchedule, Act.TaintNoExecute, Act.Cordon, Act.Succeed, Act.Relabel);
         Choice(1, () => Send(OwnNode(nodes++)));
-        Tell("daemonsets", Request.Create("daemonsets", new { metadata = Metadata, spec }));
+        Tell("daemonsets", create);
     }
 
     /// <summary>Adds the troubles that any workload can have, and writes the steps.</summary>

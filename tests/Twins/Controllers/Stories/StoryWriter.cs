@@ -139,5 +139,7 @@ internal sealed partial class StoryWriter
             trafficDistribution = OneOf(null, null, "PreferSameZone", "PreferSameNode"),
         };
         _setUp.Add(Request.Create("services", new { metadata = Metadata, spec }));
+        Choice(1, () => Send(Spec("services", new { publishNotReadyAddresses = Chance(50) })));
+        Choice(1, () => Send(Spec("services", new { selector = new { app = OneOf("a", "other") } })));
     }
 }
