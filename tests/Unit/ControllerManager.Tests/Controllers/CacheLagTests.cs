@@ -160,13 +160,14 @@ public sealed class CacheLagTests
     }
 
     [Fact]
-    public async Task An_endpoint_gets_the_zone_of_a_late_node()
+    public async Task A_pod_becomes_an_endpoint_with_its_zone_when_its_node_appears()
     {
         await using var world = new ControllerWorld();
         await world.CreateAsync(WholePod("web", ready: false, ip: "10.244.1.1"));
         await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new() { Selector = App, Ports = [new() { Port = 80 }] } });
-        await world.UntilCachedAsync<EndpointSlice>(s => s.Endpoints is [_]);
+        await world.UntilCachedAsync<EndpointSlice>(s => s.Endpoints is null or []);
         await world.UntilCollectorHasSeenPodsAsync();
+        Assert.Empty(world.All<EndpointSlice>().SelectMany(s => s.Endpoints ?? []));
 
         var labels = new Dictionary<string, string> { [WellKnownLabels.Zone] = "a" };
         await world.CreateAsync(new Node { Metadata = new() { Name = "node-1", Labels = labels } });
