@@ -18,7 +18,6 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Machinery.Api.Types.Policy;
-using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.LeaderElection;
 using MiniKube.Machinery.Client.Rest;
@@ -50,15 +49,17 @@ public static class SchedulerApp
         var informers = new InformerFactory(client, logs, time, ReaderFor(configuration));
         using var extenders = configuration.Extenders.Count > 0 ? new ExtenderChain(configuration.Extenders, log) : null;
         var metrics = new SchedulerMetrics(new MetricRegistry());
-        var recorder = new EventRecorder(client, ProfileConfiguration.DefaultName, null, time, log);
+        var recorder = new ProfileEvents(client, configuration.Profiles.Select(p => p.SchedulerName), time, log);
+        var waiting = new WaitingPods(time);
         var status = new PodStatusWriter(client, time, log);
         var profiles = new Dictionary<string, Profile>(StringComparer.Ordinal);
         Profile? ProfileOf(PodInfo pod) => profiles.GetValueOrDefault(pod.SchedulerName);
         var queueOptions = (flags.Queue ?? configuration.Queue) with { MultiTenant = flags.MultiTenant };
         using var queue = new SchedulingQueue(new PrioritySort(), ProfileOf, queueOptions, time);
-        var writer = new PreemptionWriter(client, informers.For<PodDisruptionBudget>().Lister, recorder, metrics, time, log)
+        var writer = new PreemptionWriter(client, informers.For<PodDisruptionBudget>().Lister, recorder.Of, metrics, time, log)
         {
             MultiTenant = flags.MultiTenant,
+            Waiting = waiting,
         };
         var (cache, signal) = (new ClusterCache(time), new StorageSignal());
         var namespaces = informers.For<Namespace>().Lister;
@@ -72,6 +73,7 @@ public static class SchedulerApp
             Preemption = writer,
             Nominated = queue.Nominated,
             NamespaceLabels = name => namespaces.Get(name)?.Labels ?? ImmutableDictionary<string, string>.Empty,
+            Selectors = PodSelectors.Attach(informers),
             Storage = new StorageWatch(cache.Storage, queue, signal).Attach(informers),
             Volumes = new VolumeWriter(client),
             StorageChanges = signal,
@@ -86,12 +88,13 @@ public static class SchedulerApp
             Queue = queue,
             Cache = cache,
             Profiles = profiles,
-            Waiting = new WaitingPods(time),
+            Waiting = waiting,
             Status = status,
             Events = recorder,
             Metrics = metrics,
             Time = time,
             Log = log,
+            Diagnosed = flags.Diagnosed,
             PercentageOfNodesToScore = configuration.PercentageOfNodesToScore,
             Parallelism = configuration.Parallelism,
         };
@@ -111,7 +114,7 @@ public static class SchedulerApp
             cancellationToken);
     }
 
-    private static async Task LeadAsync(SchedulingParts parts, EventRecorder recorder, PodStatusWriter status, DeviceWatch devices,
+    private static async Task LeadAsync(SchedulingParts parts, ProfileEvents recorder, PodStatusWriter status, DeviceWatch devices,
         CancellationToken cancellationToken)
     {
         SchedulerLog.Leading(parts.Log, string.Join(", ", parts.Profiles.Keys));

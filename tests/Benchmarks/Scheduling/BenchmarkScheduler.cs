@@ -96,6 +96,8 @@ internal sealed class BenchmarkScheduler : IPodBinder, IPreemptionWriter, IPodSt
     public void Unscheduled(PodInfo pod, string reason, string message, string? nominatedNode) =>
         _done.TrySetException(new InvalidOperationException(message));
 
+    public void Expected(PodInfo pod, string node) => _done.TrySetException(new InvalidOperationException($"{pod.Key} waits"));
+
     public void Event(IKubeObject about, string type, string reason, string message)
     {
         // Nobody listens.

@@ -47,7 +47,7 @@ public sealed class ConfigurationTests
         using var world = new World();
         Assert.Equal(["NodeUnschedulable", "NodeName", "TaintToleration", "NodeAffinity", "NodePorts", "NodeResourcesFit",
             "VolumeRestrictions", "NodeVolumeLimits", "VolumeBinding", "VolumeZone", "PodTopologySpread", "InterPodAffinity",
-            "DynamicResources"],
+            "DynamicResources", "NodeDeclaredFeatures"],
             world.Profile.Filter.Select(f => f.Name));
         Assert.Equal(
             [("TaintToleration", 3), ("NodeAffinity", 2), ("NodeResourcesFit", 1), ("PodTopologySpread", 2), ("InterPodAffinity", 2),
@@ -59,7 +59,6 @@ public sealed class ConfigurationTests
     [InlineData(null, false)]
     [InlineData("multiPoint", true)]
     [InlineData("filter", true)]
-    [InlineData("score", false)]
     public void A_plugin_that_is_off_by_default_runs_where_a_profile_enables_it(string? point, bool runs)
     {
         var plugins = new Dictionary<string, PluginSet>();
@@ -78,11 +77,8 @@ public sealed class ConfigurationTests
         "scoring strategy \"Odd\" is not supported")]
     [InlineData("colour: blue", "unknown field \"colour\"")]
     [InlineData("podInitialBackoffSeconds: soon", "is not a number")]
-    [InlineData("clientConnection: {contentType: application/vnd.kubernetes.protobuf}",
-        "clientConnection.contentType: \"application/vnd.kubernetes.protobuf\" is not supported")]
     [InlineData("leaderElection: {resourceLock: endpoints}", "\"endpoints\" is not supported, only \"leases\"")]
     [InlineData("leaderElection: {leaseDuration: soon}", "invalid duration \"soon\"")]
-    [InlineData("enableProfiling: true", "enableProfiling: \"true\" is not supported")]
     [InlineData("extenders: [{url: http://x}]", "unknown field \"extenders[0].url\"")]
     [InlineData("profiles: [{pluginConfig: [{name: DynamicResources, args: {filterTimeout: -1s}}]}]", "filterTimeout: ")]
     [InlineData("profiles: [{pluginConfig: [{name: DynamicResources, args: {bindingTimeout: 5ms}}]}]", "must be at least 1 second")]

@@ -29,6 +29,8 @@ internal sealed class FakeCluster : IAsyncDisposable
 
     public ConcurrentQueue<string> Events { get; } = new();
 
+    public ConcurrentQueue<string?> Reporters { get; } = new();
+
     /// <summary>Every change, in order. The object is null after a deletion.</summary>
     public ConcurrentQueue<(string Path, string? Json)> History { get; } = new();
 
@@ -124,6 +126,7 @@ internal sealed class FakeCluster : IAsyncDisposable
                 case "POST" when path.EndsWith("/binding", StringComparison.Ordinal): return Bind(path[..^"/binding".Length], body);
                 case "POST" when path.EndsWith("/events", StringComparison.Ordinal):
                     Events.Enqueue(JsonNode.Parse(body)!["message"]!.GetValue<string>());
+                    Reporters.Enqueue((string?)JsonNode.Parse(body)!["reportingComponent"]);
                     return body;
                 case "POST": return Create(path, JsonNode.Parse(body)!.AsObject());
                 case "DELETE" when _objects.ContainsKey(path): return Delete(path);

@@ -16,7 +16,7 @@ public sealed class NodeSearchTests
     public async Task Each_search_compares_the_next_feasible_nodes()
     {
         var plugin = new Recorder(node => node % 2 == 1);
-        Assert.Equal(1200, (await SelectAsync(plugin)).Evaluated);
+        Assert.Equal(1201, (await SelectAsync(plugin)).Evaluated);
         Assert.Equal(Enumerable.Range(0, 600).Select(i => (2 * i) + 1), plugin.Scored);
         plugin.Scored.Clear();
         await SelectAsync(plugin);

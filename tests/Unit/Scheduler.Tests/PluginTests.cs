@@ -31,7 +31,7 @@ public sealed class PluginTests
         var status = new TaintToleration().Filter(State, Make.Info(pod), node);
         Assert.Equal(covers, status.IsSuccess);
         if (!covers)
-            Assert.Equal((PluginCode.UnschedulableAndUnresolvable, "node(s) had untolerated taint {k: v}"), (status.Code, status.Message));
+            Assert.Equal((PluginCode.UnschedulableAndUnresolvable, "node(s) had untolerated taint(s)"), (status.Code, status.Message));
     }
 
     [Fact]

@@ -261,5 +261,7 @@ public sealed class QueueTests : IDisposable
             Namespaces.Add(pod.Namespace);
             world.Time.Advance(TimeSpan.FromSeconds(pod.Namespace == "a" ? 10 : 1));
         }
+
+        public void Expected(PodInfo pod, string node) => world.Expected(pod, node);
     }
 }

@@ -91,7 +91,7 @@ public sealed class RefusedEvictionTests : IDisposable
     {
         using var server = new FailingDeletions(new InMemoryApi(), failure);
         await using var client = InMemoryApi.Client("scheduler", server);
-        var writer = new PreemptionWriter(client, null!, _world, _world.Parts.Metrics, _world.Time, NullLogger.Instance);
+        var writer = new PreemptionWriter(client, null!, _ => _world, _world.Parts.Metrics, _world.Time, NullLogger.Instance);
         var victim = Make.Info(await client.Resource<Pod>().CreateAsync(Make.Pod("kept"), default));
         var vip = Make.Info(Make.Pod("vip"));
 

@@ -32,8 +32,8 @@ public sealed class SchedulingTests
             Make.Node("b", cpu: "1"),
             Make.Node("c", cpu: "1"));
         Assert.Null(await world.ScheduleAsync(Make.Pod("big", cpu: "2")));
-        const string message = "0/3 nodes are available: 1 node(s) had untolerated taint {x: y}, 2 Insufficient cpu. "
-            + "preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling.";
+        const string message = "0/3 nodes are available: 1 node(s) had untolerated taint(s), 2 Insufficient cpu. "
+            + "no new claims to deallocate, preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling.";
         Assert.Equal([$"Warning FailedScheduling: {message}"], world.Messages);
         Assert.Equal(("big", "Unschedulable", message, ""), Assert.Single(world.Statuses));
     }
@@ -60,7 +60,9 @@ public sealed class SchedulingTests
                 }
             });
         Assert.Equal(
-            "Warning FailedScheduling: 0/4 nodes are available: 1 node(s) were unschedulable, 3 node(s) didn't match Pod's node affinity/selector. preemption: not eligible due to preemptionPolicy=Never.",
+            "Warning FailedScheduling: 0/4 nodes are available: 1 node(s) were unschedulable, "
+            + "3 node(s) didn't match Pod's node affinity/selector. "
+            + "no new claims to deallocate, preemption: not eligible due to preemptionPolicy=Never.",
             world.Messages[1]);
     }
 
@@ -91,7 +93,7 @@ public sealed class SchedulingTests
         world.BindFails = _ => new StatusException(new Status { Message = "no quorum", Reason = "ServiceUnavailable", Code = 503 });
         Assert.Null(await world.ScheduleAsync(Make.Pod("p", cpu: "1")));
         Assert.Equal(0, world.Cache.Snapshot().Nodes[0].Requested.MilliCpu);
-        Assert.Equal(("p", "SchedulerError", "running DefaultBinder plugin: no quorum", null), Assert.Single(world.Statuses));
+        Assert.Equal(("p", "SchedulerError", "running Bind plugin \"DefaultBinder\": no quorum", ""), Assert.Single(world.Statuses));
         Assert.Equal(1, world.Queue.Count(QueuePlace.Backoff));
         world.BindFails = _ => null;
         world.Time.Advance(TimeSpan.FromSeconds(1.1));

@@ -81,7 +81,7 @@ public sealed class SlowNamespaceTests : IDisposable
         var api = new InMemoryApi();
         using var webhook = new HangingWebhook(api, "slow");
         await using var client = InMemoryApi.Client("scheduler", webhook);
-        var writer = new PreemptionWriter(client, null!, _world, _world.Parts.Metrics, _world.Time, NullLogger.Instance);
+        var writer = new PreemptionWriter(client, null!, _ => _world, _world.Parts.Metrics, _world.Time, NullLogger.Instance);
         var victim = Make.Info(Slow(Make.Pod("victim")));
         using var abort = new CancellationTokenSource();
 

@@ -1,6 +1,8 @@
+using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Plugins.TopologySpread;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Scheduler.Tests;
@@ -9,6 +11,8 @@ public sealed class TopologyTests
 {
     private const string Zone = "topology.kubernetes.io/zone";
     private static readonly LabelSelector Web = new() { MatchLabels = new Dictionary<string, string> { ["app"] = "web" } };
+    private static readonly KeptSelector<ReplicaSet> WebSet = new(new() { Namespace = "default", Name = "web" }, Web);
+
     private static readonly TopologySpreadConstraint Hard = new()
     {
         TopologyKey = Zone,
@@ -19,14 +23,14 @@ public sealed class TopologyTests
 
     [Theory]
     [InlineData(null, "c")]
-    [InlineData("System", "c")]
     [InlineData("List", "b")]
     public async Task Replicas_are_spread_unless_the_profile_says_otherwise(string? defaulting, string node)
     {
         var arguments = new Dictionary<string, object>();
-        if (defaulting is not null) arguments[PodTopologySpread.PluginName] = defaulting == "System" ? int.MaxValue : 0;
+        if (defaulting == "List") arguments[PodTopologySpread.PluginName] = new SpreadArguments([], IsSystem: false);
         var configuration = new SchedulerConfiguration { Profiles = [new ProfileConfiguration { Arguments = arguments }] };
         using var world = new World(configuration).Nodes(Zoned("a", "x"), Zoned("b", "x"), Zoned("c", "y"));
+        world.ReplicaSets.Set(WebSet);
         world.Watch.PodAdded(Replica("r1", "a"));
         world.Watch.PodAdded(Make.Pod("other", cpu: "500m", node: "a"));
         world.Watch.PodAdded(Make.Pod("another", cpu: "500m", node: "c"));
@@ -37,6 +41,7 @@ public sealed class TopologyTests
     public async Task Pods_in_other_namespaces_do_not_count_as_replicas()
     {
         using var world = new World().Nodes(Zoned("a", "x"), Zoned("b", "y"));
+        world.ReplicaSets.Set(WebSet);
         world.Watch.PodAdded(Replica("r1", "a"));
         foreach (var pod in new[] { Replica("f1", "b"), Replica("f2", "b"), Replica("f3", "b") })
             world.Watch.PodAdded(pod with { Metadata = pod.Metadata! with { Namespace = "other" } });
@@ -124,7 +129,7 @@ public sealed class TopologyTests
         Assert.Null(await world.ScheduleAsync(Spread("w3", Hard)));
         Assert.Equal(
             "0/3 nodes are available: 1 Insufficient cpu, 1 node(s) didn't match pod topology spread constraints, 1 node(s) didn't match pod topology spread constraints (missing required label).",
-            world.Statuses[0].Message.Split(" preemption")[0]);
+            world.Statuses[0].Message.Split(" no new claims")[0]);
         Assert.Equal(["a", "a", "b"], world.Bound.Values.Order());
     }
 
@@ -198,7 +203,7 @@ public sealed class TopologyTests
     private static Pod Replica(string name, string? node = null)
     {
         var pod = Make.Pod(name, cpu: "100m", node: node);
-        var owner = new OwnerReference { Kind = "ReplicaSet", Name = "web", Uid = "rs", Controller = true };
-        return pod with { Metadata = pod.Metadata! with { OwnerReferences = [owner] } };
+        var owner = new OwnerReference { ApiVersion = "apps/v1", Kind = "ReplicaSet", Name = "web", Uid = "rs", Controller = true };
+        return pod with { Metadata = pod.Metadata! with { Labels = Web.MatchLabels, OwnerReferences = [owner] } };
     }
 }

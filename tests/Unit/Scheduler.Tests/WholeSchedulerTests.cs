@@ -43,6 +43,26 @@ public sealed class WholeSchedulerTests : IDisposable
     }
 
     [Fact]
+    public async Task Events_name_the_profile_of_their_pod()
+    {
+        await using var cluster = await FakeCluster.StartAsync();
+        var pod = Make.Pod("p");
+        cluster.Put(Pods, pod with { Spec = pod.Spec! with { SchedulerName = "second" } });
+        var config = Path.Combine(_folder, "config.yaml");
+        await File.WriteAllTextAsync(config, """
+            apiVersion: kubescheduler.config.k8s.io/v1
+            kind: KubeSchedulerConfiguration
+            profiles: [{schedulerName: default-scheduler}, {schedulerName: second}]
+            """);
+        using var stop = new CancellationTokenSource();
+        var run = SchedulerApp.RunAsync(Options(cluster) with { Config = config }, NullLoggerFactory.Instance, stop.Token);
+        await UntilAsync(() => !cluster.Reporters.IsEmpty);
+        await stop.CancelAsync();
+        await run;
+        Assert.Equal("second", cluster.Reporters.First());
+    }
+
+    [Fact]
     public async Task A_later_status_keeps_a_nomination_that_is_not_written_yet()
     {
         await using var cluster = await FakeCluster.StartAsync();

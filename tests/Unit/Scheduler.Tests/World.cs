@@ -12,9 +12,11 @@ using MiniKube.ControlPlane.Scheduler.Profiles;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.ControlPlane.Scheduler.Storage;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Policy;
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.Scheduler.Tests;
@@ -75,6 +77,8 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
 
     public System.Collections.Concurrent.ConcurrentDictionary<string, string> Bound { get; } = new();
 
+    public System.Collections.Concurrent.ConcurrentDictionary<string, string> Expectations { get; } = new();
+
     public List<string> Evicted { get; } = [];
 
     public List<string> Withdrawn { get; } = [];
@@ -86,6 +90,8 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
     public Func<PodInfo, Exception?> BindFails { get; set; } = _ => null;
 
     public Func<PodInfo, bool> EvictionFails { get; set; } = _ => false;
+
+    public ObjectCache<KeptSelector<ReplicaSet>> ReplicaSets { get; } = new();
 
     public FailedEvictions Failures { get; }
 
@@ -151,6 +157,8 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
         lock (Statuses) Statuses.Add((pod.Name, reason, message, nominatedNode));
     }
 
+    public void Expected(PodInfo pod, string node) => Expectations[pod.Name] = node;
+
     public void Event(IKubeObject about, string type, string reason, string message)
     {
         lock (Messages) Messages.Add($"{type} {reason}: {message}");
@@ -169,6 +177,7 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
         Preemption = this,
         Nominated = Queue.Nominated,
         NamespaceLabels = ns => new Dictionary<string, string> { ["kubernetes.io/metadata.name"] = ns },
+        Selectors = new PodSelectors { ReplicaSets = ReplicaSets },
         Storage = Storage.Objects,
         Volumes = Storage,
         StorageChanges = Storage.Signal,

@@ -16,6 +16,8 @@ public sealed class ClusterCache(TimeProvider time)
     private readonly Dictionary<string, Placement> _pods = new(StringComparer.Ordinal);
     private readonly PriorityQueue<string, DateTimeOffset> _expiries = new();
     private readonly HashSet<string> _changed = new(StringComparer.Ordinal);
+    private readonly LabelIndex _labels = new();
+    private readonly ImageIndex _images = new();
     private ClusterSnapshot _snapshot = ClusterSnapshot.Empty;
     private bool _nodesChanged;
 
@@ -27,7 +29,7 @@ public sealed class ClusterCache(TimeProvider time)
         lock (_gate)
         {
             Expire();
-            if (_nodesChanged) _snapshot = new ClusterSnapshot(_nodes.Values.Where(n => n.Node is not null));
+            if (_nodesChanged) _snapshot = new ClusterSnapshot(_nodes.Values.Where(n => n.Node is not null), _labels, _images);
             else if (_changed.Count > 0) _snapshot = _snapshot.With(_changed.Select(name => _nodes[name]));
             _nodesChanged = false;
             _changed.Clear();
@@ -37,7 +39,7 @@ public sealed class ClusterCache(TimeProvider time)
 
     public void SetNode(Node node)
     {
-        lock (_gate) Put(InfoOf(node.Name).With(node));
+        lock (_gate) ChangeNode(InfoOf(node.Name), node);
     }
 
     public void RemoveNode(string name)
@@ -45,7 +47,7 @@ public sealed class ClusterCache(TimeProvider time)
         lock (_gate)
         {
             if (!_nodes.TryGetValue(name, out var info)) return;
-            Put(info.With((Node?)null));
+            ChangeNode(info, null);
         }
     }
 
@@ -110,15 +112,27 @@ public sealed class ClusterCache(TimeProvider time)
         lock (_gate) return _pods.ContainsKey(uid);
     }
 
+    private void ChangeNode(NodeInfo before, Node? node)
+    {
+        var after = before.With(node);
+        _images.Replace(before, after);
+        _nodesChanged |= before.Location != after.Location;
+        Put(after);
+    }
+
     private void PutIn(PodInfo pod, string node, bool assumed)
     {
+        var info = InfoOf(node);
         _pods[pod.Uid] = new Placement(node, assumed, null);
-        Put(InfoOf(node).With(pod));
+        _labels.Add(pod, node);
+        if (info.Pods.Find(pod.Uid) is { } earlier) _labels.Remove(earlier, node);
+        Put(info.With(pod));
     }
 
     private bool Withdraw(string uid)
     {
         if (!_pods.Remove(uid, out var placement) || !_nodes.TryGetValue(placement.Node, out var info)) return false;
+        _labels.Remove(info.Pods.Find(uid)!, placement.Node);
         Put(info.Without(uid));
         return info.Node is not null;
     }

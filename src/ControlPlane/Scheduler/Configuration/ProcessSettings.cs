@@ -27,9 +27,10 @@ public sealed record ProcessSettings
     public static ProcessSettings Read(YamlObject? connection, YamlObject? election)
     {
         // The client speaks JSON, whatever else the server could do.
-        connection?.Expect("contentType", "application/json");
-        connection?.Expect("acceptContentTypes", "application/json");
-        election?.Expect("resourceLock", "leases");
+        connection?.Accept("contentType", "acceptContentTypes");
+        if (connection?.Number("burst") < 0) throw new ConfigurationException("clientConnection.burst: must be non-negative");
+        if (election?.Truth("leaderElect") == false) election.Accept("resourceLock");
+        else election?.Expect("resourceLock", "leases");
         var settings = new ProcessSettings
         {
             Kubeconfig = connection?.Text("kubeconfig"),
@@ -38,13 +39,16 @@ public sealed record ProcessSettings
             LeaderElect = election?.Truth("leaderElect"),
             LeaseName = election?.Text("resourceName"),
             LeaseNamespace = election?.Text("resourceNamespace"),
-            LeaseDuration = election?.Duration("leaseDuration"),
-            RenewDeadline = election?.Duration("renewDeadline"),
-            RetryPeriod = election?.Duration("retryPeriod"),
+            LeaseDuration = Period("leaseDuration"),
+            RenewDeadline = Period("renewDeadline"),
+            RetryPeriod = Period("retryPeriod"),
         };
         connection?.RefuseOthers();
         election?.RefuseOthers();
         return settings;
+
+        // Zero stands for the default.
+        TimeSpan? Period(string key) => election?.Duration(key) is { Ticks: not 0 } period ? period : null;
     }
 
     /// <summary>The flags with these settings. A scheduler takes part in leader election only if both want it.</summary>

@@ -47,5 +47,5 @@ public sealed record PluginSet(IReadOnlyList<EnabledPlugin> Enabled, IReadOnlySe
     public bool Disables(string name) => Disabled.Contains("*") || Disabled.Contains(name);
 }
 
-/// <param name="Weight">Null for the plugin's default weight.</param>
+/// <param name="Weight">Null and 0 mean 1, whatever weight the plugin has by default.</param>
 public sealed record EnabledPlugin(string Name, int? Weight);

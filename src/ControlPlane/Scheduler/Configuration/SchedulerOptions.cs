@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
@@ -42,4 +43,7 @@ public sealed record SchedulerOptions
 
     /// <summary>Replaces the back-off of the configuration, which cannot be less than a second. Only a host sets this.</summary>
     internal QueueOptions? Queue { get; init; }
+
+    /// <summary>Tells a host why no node can run a pod, before the pod's status says so.</summary>
+    internal Action<PodInfo, FilterDiagnosis>? Diagnosed { get; init; }
 }

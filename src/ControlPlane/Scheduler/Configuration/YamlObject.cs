@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Hosting.Options;
 using YamlDotNet.RepresentationModel;
@@ -29,6 +30,9 @@ public sealed class YamlObject(YamlMappingNode node, string path)
             ? number
             : throw new ConfigurationException($"{At(key)}: \"{text}\" is not a number");
     }
+
+    /// <summary>The member <c>weight</c>, where none and 0 mean 1.</summary>
+    public int Weight() => Number("weight") is { } weight and not 0 ? weight : 1;
 
     public double? Fraction(string key)
     {
@@ -85,6 +89,18 @@ public sealed class YamlObject(YamlMappingNode node, string path)
             list.Select(i => ((YamlScalarNode)i).Value ?? "").ToHashSet(StringComparer.Ordinal),
         _ => throw new ConfigurationException($"{At(key)} must be a list of values"),
     };
+
+    /// <exception cref="ConfigurationException">A value is not a qualified name.</exception>
+    public IReadOnlySet<string> LabelNames(string key)
+    {
+        var names = Texts(key);
+        foreach (var name in names)
+        {
+            if (NameRules.QualifiedName(name) is { } problem) throw new ConfigurationException($"{At(key)}: \"{name}\": {problem}");
+        }
+
+        return names;
+    }
 
     public IEnumerable<YamlObject> List(string key) => Node(key) switch
     {

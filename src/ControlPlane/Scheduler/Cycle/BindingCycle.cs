@@ -20,7 +20,7 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
             if (status.IsSuccess) continue;
             state.Timer?.Ran("Reserve", status);
             Undo(profile, state, pod, node);
-            return (status with { Plugin = plugin.Name }, default);
+            return (status.From(plugin, "Reserve"), default);
         }
 
         state.Timer?.Ran("Reserve");
@@ -43,8 +43,9 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
         var bound = false;
         try
         {
-            using var either = removed.CanBeCanceled ? CancellationTokenSource.CreateLinkedTokenSource(removed, cancellationToken) : null;
-            var status = await PrepareAsync(profile, state, pod, node, timeout, either?.Token ?? cancellationToken);
+            var status = removed.CanBeCanceled
+                ? await PrepareUnlessPreemptedAsync(profile, state, pod, node, timeout, removed, cancellationToken)
+                : await PrepareAsync(profile, state, pod, node, timeout, cancellationToken);
             if (status.IsSuccess) status = await BindAsync(profile, state, pod, node, cancellationToken);
             bound = status.IsSuccess;
             return status;
@@ -54,6 +55,16 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
             if (bound) cache.Bound(pod.Uid);
             else Undo(profile, state, pod, node);
         }
+    }
+
+    private async Task<PluginStatus> PrepareUnlessPreemptedAsync(Profile profile, CycleState state, PodInfo pod, string node,
+        TimeSpan timeout, CancellationToken removed, CancellationToken cancellationToken)
+    {
+        using var wait = CancellationTokenSource.CreateLinkedTokenSource(removed, cancellationToken);
+        waiting.AllowInterruption(pod.Uid, wait);
+        var prepared = PrepareAsync(profile, state, pod, node, timeout, wait.Token).AsTask();
+        await Task.WhenAny(prepared);
+        return waiting.ForbidInterruption(pod.Uid) ? await prepared : PluginStatus.Error("preempted by DefaultPreemption");
     }
 
     private async ValueTask<PluginStatus> PrepareAsync(Profile profile, CycleState state, PodInfo pod, string node, TimeSpan timeout,
@@ -68,7 +79,7 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
             var prepared = await plugin.PreBindAsync(state, pod, node, cancellationToken);
             if (prepared.IsSuccess) continue;
             state.Timer?.Ran("PreBind", prepared);
-            return prepared with { Plugin = plugin.Name };
+            return prepared.From(plugin, "PreBind");
         }
 
         state.Timer?.Ran("PreBind");
@@ -95,7 +106,7 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
             var status = await plugin.BindAsync(state, pod, node, cancellationToken);
             if (status.IsSkip) continue;
             state.Timer?.Ran("Bind", status);
-            return status.IsSuccess ? status : status with { Plugin = plugin.Name };
+            return status.IsSuccess ? status : status.From(plugin, "Bind");
         }
 
         return PluginStatus.Error("no plugin bound the pod");
@@ -114,7 +125,7 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
             }
             else if (!status.IsSuccess)
             {
-                return (status with { Plugin = plugin.Name }, default);
+                return (status.From(plugin, "Permit"), default);
             }
         }
 

@@ -28,7 +28,7 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         step?.Filtered(pod, feasible, diagnosis);
         step?.Dispose();
         if (feasible.Count == 0) return new NodeChoice(null, diagnosis, null, evaluated);
-        if (feasible.Count == 1) return new NodeChoice(feasible[0].Name, null, null, evaluated, 1);
+        if (feasible.Count == 1) return new NodeChoice(feasible[0].Name, null, null, evaluated, 1) { Candidates = feasible };
         var extended = profile.Extenders is { } extenders ? await extenders.PrioritizeAsync(pod, feasible, cancellationToken) : [];
         state.Timer?.Start();
         return Best(profile, state, pod, feasible, snapshot, extended) with { Evaluated = evaluated, Feasible = feasible.Count };
@@ -38,7 +38,7 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         CycleState state, PodInfo pod, ClusterSnapshot snapshot)
     {
         HashSet<string>? only = null;
-        var narrowing = new SortedSet<string>(StringComparer.Ordinal);
+        List<string> narrowing = [];
         foreach (var plugin in profile.PreFilter)
         {
             var result = plugin.PreFilter(state, pod, snapshot);
@@ -54,7 +54,7 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
             }
 
             if (result.Status.IsSkip) state.SkippedFilters.Add(plugin.Name);
-            else if (!result.Status.IsSuccess) return (new FilterDiagnosis(snapshot), [], result.Status with { Plugin = plugin.Name });
+            else if (!result.Status.IsSuccess) return (new FilterDiagnosis(snapshot), [], result.Status.From(plugin, "PreFilter"));
             if (result.Nodes is null) continue;
             narrowing.Add(plugin.Name);
             if (only is null) only = [.. result.Nodes];
@@ -62,26 +62,32 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         }
 
         if (only is null) return (new FilterDiagnosis(snapshot), snapshot.Nodes, null);
-        var diagnosis =
-            new FilterDiagnosis(snapshot)
-            {
-                Absent = PluginStatus.Unresolvable($"node(s) didn't satisfy plugin(s) [{string.Join(' ', narrowing)}]"),
-            };
+        var diagnosis = new FilterDiagnosis(snapshot);
         diagnosis.Plugins.UnionWith(narrowing);
-        return (diagnosis, [.. snapshot.Nodes.Where(n => only.Contains(n.Name))], null);
+        return (diagnosis, [.. only.Select(snapshot.Get).OfType<NodeInfo>()], null);
     }
 
     private async ValueTask<(List<NodeInfo> Feasible, int Evaluated, PluginStatus? Fault)> FindFeasibleAsync(Profile profile,
         CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, FilterDiagnosis diagnosis, CancellationToken cancellationToken)
     {
+        if (diagnosis.PreFilterMessage.Length > 0) return ([], 0, null);
+
         // If the pod fits on its nominated node, no other node has to be evaluated.
-        if (nominated.NodeOf(pod.Uid) is { } reserved && nodes.FirstOrDefault(n => n.Name == reserved) is { } own
-            && FilterRunner.RunWithNominated(profile, state, pod, own, nominated).IsSuccess)
+        if (nominated.NodeOf(pod.Uid) is { } reserved && diagnosis.Snapshot.Get(reserved) is { } own)
         {
+            var status = FilterRunner.RunWithNominated(profile, state, pod, own, nominated);
+            if (status.IsRejected) diagnosis.Reject(own.Name, status);
             state.Timer?.Ran("Filter");
             List<NodeInfo> only = [own];
-            if (await AskExtendersAsync(only) is null && only.Count == 1) return (only, 1, null);
+            if (status.IsSuccess && await AskExtendersAsync(only) is null && only.Count == 1) return (only, 1, null);
             state.Timer?.Start();
+        }
+
+        // As in Kubernetes, the reason also names a plugin that has just rejected the nominated node.
+        if (nodes.Count < diagnosis.Snapshot.Nodes.Count)
+        {
+            var plugins = string.Join(' ', diagnosis.Plugins.Order(StringComparer.Ordinal));
+            diagnosis.Absent = PluginStatus.Unresolvable($"node(s) didn't satisfy plugin(s) [{plugins}]");
         }
 
         var (feasible, evaluated, fault) = Filter(profile, state, pod, nodes, diagnosis);
@@ -95,28 +101,30 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
     private (List<NodeInfo> Feasible, int Evaluated, PluginStatus? Fault) Filter(Profile profile, CycleState state, PodInfo pod,
         IReadOnlyList<NodeInfo> nodes, FilterDiagnosis diagnosis)
     {
-        var enough = Enough(nodes.Count, profile.PercentageOfNodesToScore ?? percentageOfNodes);
-
-        // Starts where the last search ended, so that every node is considered from time to time although not all are evaluated.
-        var first = nodes.Count > FewNodes ? _start : 0;
+        var hasNoPreference = profile.Score.Count == 0 && profile.Extenders is null;
+        var enough = hasNoPreference ? 1 : Enough(nodes.Count, profile.PercentageOfNodesToScore ?? percentageOfNodes);
         var feasible = new List<NodeInfo>(enough);
-        var evaluated = 0;
-        while (evaluated < nodes.Count && feasible.Count < enough)
+        var (evaluated, isComplete) = (0, false);
+
+        // As in Kubernetes, the search ends at the first feasible node that is not needed. The next search starts there, so that every
+        // node is considered from time to time.
+        while (evaluated < nodes.Count && !isComplete)
         {
             // Estimate how many more nodes are needed, from the share that was feasible so far.
-            var expected = (long)(enough - feasible.Count) * (evaluated + 1) / (feasible.Count + 1);
+            var expected = (long)(enough + 1 - feasible.Count) * (evaluated + 1) / (feasible.Count + 1);
             var count = (int)Math.Min(expected, nodes.Count - evaluated);
-            foreach (var status in FilterRange(profile, state, pod, nodes, first + evaluated, count))
+            foreach (var status in FilterRange(profile, state, pod, nodes, _start + evaluated, count))
             {
-                var node = nodes[(first + evaluated++) % nodes.Count];
+                isComplete = status.IsSuccess && feasible.Count == enough;
+                if (isComplete) break;
+                var node = nodes[(_start + evaluated++) % nodes.Count];
                 if (status.IsSuccess) feasible.Add(node);
                 else if (status.IsRejected) diagnosis.Reject(node.Name, status);
                 else return (feasible, evaluated, status);
-                if (feasible.Count == enough) break;
             }
         }
 
-        if (nodes.Count > 0) _start = (_start + evaluated) % nodes.Count;
+        _start = (_start + feasible.Count + diagnosis.ByNode.Count) % diagnosis.Snapshot.Nodes.Count;
         return (feasible, evaluated, null);
     }
 
@@ -157,7 +165,7 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
             if (status.IsSkip) state.SkippedScores.Add(plugin.Name);
             if (status.IsSkip || status.IsSuccess) continue;
             state.Timer?.Ran("PreScore", status);
-            return new NodeChoice(null, null, status with { Plugin = plugin.Name });
+            return new NodeChoice(null, null, status.From(plugin, "PreScore"));
         }
 
         state.Timer?.Ran("PreScore");
@@ -179,7 +187,7 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
 
         var best = IndexOfBest(totals);
         step?.Scored(nodes, best, totals, points!);
-        return new NodeChoice(nodes[best].Name, null, null);
+        return new NodeChoice(nodes[best].Name, null, null) { Candidates = nodes, Totals = totals };
     }
 
     // One of several equally good nodes is chosen at random, so that names do not matter.

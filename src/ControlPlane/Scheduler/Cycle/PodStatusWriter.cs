@@ -18,11 +18,16 @@ public interface IPodStatusWriter
     /// <summary>Returns at once. The latest state of each pod is written in the background.</summary>
     /// <param name="nominatedNode">Null keeps the nomination, empty clears it.</param>
     void Unscheduled(PodInfo pod, string reason, string message, string? nominatedNode);
+
+    /// <summary>Nominates the node for which the pod waits, so that autoscalers and the next leader know about it.</summary>
+    void Expected(PodInfo pod, string node);
 }
 
 /// <summary>Writes the PodScheduled condition of pods if it changed.</summary>
 public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogger log) : IPodStatusWriter
 {
+    public const string SchedulerError = "SchedulerError";
+
     private const string Condition = "PodScheduled";
     private readonly WorkQueue<(string Namespace, string Uid)> _queue =
         new(new KeysInTurns<(string Namespace, string Uid)>(key => key.Namespace, time), time) { Name = "pod_status" };
@@ -31,6 +36,12 @@ public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogge
     public void Unscheduled(PodInfo pod, string reason, string message, string? nominatedNode)
     {
         _wanted[pod.Uid] = new Wanted(pod, reason, message, nominatedNode ?? _wanted.GetValueOrDefault(pod.Uid)?.NominatedNode);
+        _queue.Add((pod.Namespace, pod.Uid));
+    }
+
+    public void Expected(PodInfo pod, string node)
+    {
+        _wanted[pod.Uid] = new Wanted(pod, Reason: null, "", node);
         _queue.Add((pod.Namespace, pod.Uid));
     }
 
@@ -69,7 +80,8 @@ public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogge
     {
         var status = new JsonObject();
         var known = wanted.Pod.Status.Conditions?.FirstOrDefault(c => c.Type == Condition);
-        if (known is null || known.Status != "False" || known.Reason != wanted.Reason || known.Message != wanted.Message)
+        var isCurrent = known is { Status: "False" } && (known.Reason, known.Message) == (wanted.Reason, wanted.Message);
+        if (wanted.Reason is not null && !isCurrent)
         {
             var since = known?.Status == "False" && known.LastTransitionTime is { } before ? before : (Time)time.GetUtcNow();
             status["conditions"] = new JsonArray(new JsonObject
@@ -84,12 +96,15 @@ public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogge
             });
         }
 
-        if (wanted.NominatedNode is { } node && node != (wanted.Pod.Status.NominatedNodeName ?? ""))
+        // After a failed binding, the pod may not show the nomination that was written while it waited.
+        var mayBeStale = wanted.Reason == SchedulerError;
+        if (wanted.NominatedNode is { } node && (mayBeStale || node != (wanted.Pod.Status.NominatedNodeName ?? "")))
             status["nominatedNodeName"] = node.Length == 0 ? null : node;
         if (status.Count == 0) return null;
         var patch = new JsonObject { ["metadata"] = new JsonObject { ["uid"] = wanted.Pod.Uid }, ["status"] = status };
         return Encoding.UTF8.GetBytes(patch.ToJsonString());
     }
 
-    private sealed record Wanted(PodInfo Pod, string Reason, string Message, string? NominatedNode);
+    /// <param name="Reason">Null keeps the condition.</param>
+    private sealed record Wanted(PodInfo Pod, string? Reason, string Message, string? NominatedNode);
 }

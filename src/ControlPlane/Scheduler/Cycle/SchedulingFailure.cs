@@ -8,7 +8,6 @@ namespace MiniKube.ControlPlane.Scheduler.Cycle;
 internal sealed class SchedulingFailure(SchedulingParts parts)
 {
     private const string Unschedulable = "Unschedulable";
-    private const string SchedulerError = "SchedulerError";
 
     // Stands for a cluster without nodes: any event may help.
     private static readonly HashSet<string> NoNodes = ["NoNodes"];
@@ -24,46 +23,53 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
         }
 
         var hasNodes = diagnosis.Snapshot.Nodes.Count > 0;
-        var room = hasNodes ? await MakeRoomAsync(profile, state, queued.Pod, diagnosis, cancellationToken) : null;
-        if (room?.NominatedNode is { } node) parts.Queue.Nominate(queued, node);
-        if (room?.Writes is { IsCompleted: false }) parts.Queue.Waits(queued);
+        var room = hasNodes && profile.PostFilter.Count > 0
+            ? await MakeRoomAsync(profile, state, queued.Pod, diagnosis, cancellationToken)
+            : new PostFilterResult(PluginStatus.Unschedulable(), NominatedNode: "");
+        if (room.NominatedNode is { } node) parts.Queue.Nominate(queued, node);
+        if (room.Writes is { IsCompleted: false }) parts.Queue.Waits(queued);
+        parts.Diagnosed?.Invoke(queued.Pod, diagnosis);
         return PutBackAfterAsync(room, queued, hasNodes ? diagnosis.Plugins : NoNodes, diagnosis.Describe(), cancellationToken);
     }
 
     /// <summary>A plugin rejected the pod after a node was chosen, or an error occurred.</summary>
     public void Rejected(QueuedPod queued, PluginStatus status)
     {
-        if (status.IsRejected) PutBack(queued, new HashSet<string> { status.Plugin }, Unschedulable, status.Message, null);
-        else PutBack(queued, new HashSet<string>(), SchedulerError,
-            status.Plugin.Length > 0 ? $"running {status.Plugin} plugin: {status.Message}" : status.Message, null);
+        parts.Queue.Nominate(queued, "");
+        if (status.IsRejected) PutBack(queued, new HashSet<string> { status.Plugin }, Unschedulable, status.Message, "");
+        else PutBack(queued, new HashSet<string>(), PodStatusWriter.SchedulerError, status.Message, "");
     }
 
-    private async ValueTask<PostFilterResult?> MakeRoomAsync(Profile profile, CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
+    /// <summary>Runs the PostFilter plugins until one succeeds or fails. The message has the reasons of all that could not help.</summary>
+    private async ValueTask<PostFilterResult> MakeRoomAsync(Profile profile, CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
         CancellationToken cancellationToken)
     {
-        if (profile.PostFilter.Count == 0) return null;
         parts.Metrics.PreemptionAttempted();
         state.Timer?.Start();
+        var room = new PostFilterResult(PluginStatus.Unschedulable(), null);
         foreach (var plugin in profile.PostFilter)
         {
-            var result = await plugin.PostFilterAsync(state, pod, diagnosis, cancellationToken);
-            if (result.Status.Reasons.Count > 0) diagnosis.PostFilterMessage = result.Status.Message;
-            if (!result.Status.IsSuccess && result.NominatedNode is null) continue;
-            state.Timer?.Ran("PostFilter", result.Status);
-            return result;
+            var (status, node, writes) = await plugin.PostFilterAsync(state, pod, diagnosis, cancellationToken);
+            var goesOn = status.Code == PluginCode.Unschedulable;
+            room = new PostFilterResult(
+                goesOn ? PluginStatus.Unschedulable([.. room.Status.Reasons, .. status.Reasons]) : status,
+                goesOn ? node ?? room.NominatedNode : node,
+                room.Writes is null ? writes : Task.WhenAll(room.Writes, writes ?? Task.CompletedTask));
+            if (!goesOn) break;
         }
 
-        state.Timer?.Ran("PostFilter", PluginStatus.Unschedulable());
-        return null;
+        state.Timer?.Ran("PostFilter", room.Status);
+        diagnosis.PostFilterMessage = room.Status.Message;
+        return room;
     }
 
     /// <summary>The pod stays out of the queue until its victims are evicted, so that it does not choose further ones.</summary>
-    private async Task PutBackAfterAsync(PostFilterResult? room, QueuedPod queued, IReadOnlySet<string> rejectedBy, string message,
+    private async Task PutBackAfterAsync(PostFilterResult room, QueuedPod queued, IReadOnlySet<string> rejectedBy, string message,
         CancellationToken cancellationToken)
     {
         try
         {
-            if (room?.Writes is { } writes) await writes;
+            if (room.Writes is { } writes) await writes;
             PutBack(queued, rejectedBy, Unschedulable, message, Nomination());
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -74,11 +80,11 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
         catch (Exception e)
         {
             SchedulerLog.CycleFailed(parts.Log, e, queued.Pod.Key);
-            PutBack(queued, new HashSet<string>(), SchedulerError, e.Message, Nomination());
+            PutBack(queued, new HashSet<string>(), PodStatusWriter.SchedulerError, e.Message, Nomination());
         }
 
         // A pod of higher priority may have taken the node in the meantime.
-        string? Nomination() => room?.NominatedNode is null ? null : parts.Queue.Nominated.NodeOf(queued.Pod.Uid) ?? "";
+        string? Nomination() => room.NominatedNode is null ? null : parts.Queue.Nominated.NodeOf(queued.Pod.Uid) ?? "";
     }
 
     private void PutBack(QueuedPod queued, IReadOnlySet<string> rejectedBy, string reason, string message, string? nominated)

@@ -78,8 +78,12 @@ public sealed class SchedulingLoop
             return Task.CompletedTask;
         }
 
+        // The pod now counts on its node, and must not also hold room on another.
+        _parts.Queue.Nominated.Remove(queued.Pod.Uid);
         if (BindingCycle.HasToWait(profile, state, queued.Pod, node, status))
         {
+            SchedulerLog.Waiting(_parts.Log, queued.Pod.Key, node);
+            _parts.Status.Expected(queued.Pod, node);
             var removed = _parts.Queue.Waits(queued);
             return Remember(BindAsync(profile, state, queued, new Choice(node, timeout, began, removed), null, cancellationToken));
         }

@@ -29,6 +29,9 @@ public sealed record SchedulingParts
 
     public required ILogger Log { get; init; }
 
+    /// <summary>Called for each pod that no node can run, before its status is written.</summary>
+    internal Action<PodInfo, FilterDiagnosis>? Diagnosed { get; init; }
+
     public int PercentageOfNodesToScore { get; init; }
 
     public int Parallelism { get; init; } = 16;

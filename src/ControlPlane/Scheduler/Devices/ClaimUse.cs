@@ -14,7 +14,7 @@ internal static class ClaimUse
     /// <summary>Null if the claim is reserved for the pod, or has room for it.</summary>
     public static string? WhyFull(ResourceClaim claim, Pod pod) =>
         claim.Status?.ReservedFor?.Count >= DeviceClaims.MaxConsumers && !DeviceClaims.IsReservedFor(claim, pod)
-            ? $"resourceclaim in use: \"{claim.Name}\" has reached the limit of {DeviceClaims.MaxConsumers} consumers"
+            ? "resourceclaim in use"
             : null;
 
     public static bool HasBindingConditions(AllocationResult? allocation) =>

@@ -13,6 +13,7 @@ public enum ClusterEvent
     NodeLabel = 4,
     NodeTaint = 8,
     NodeCondition = 16,
+    NodeDeclaredFeature = 1 << 29,
     NodeAnnotation = 1 << 30,
 
     /// <summary>A pod was scheduled.</summary>
@@ -65,6 +66,8 @@ public sealed record ClusterChange(ClusterEvent Event, Node? Node = null, PodInf
         if ((before.Spec?.Unschedulable ?? false) != (after.Spec?.Unschedulable ?? false) || !SameTaints(before, after))
             change |= ClusterEvent.NodeTaint;
         if (!Conditions(before).SequenceEqual(Conditions(after))) change |= ClusterEvent.NodeCondition;
+        if (!(before.Status?.DeclaredFeatures ?? []).SequenceEqual(after.Status?.DeclaredFeatures ?? []))
+            change |= ClusterEvent.NodeDeclaredFeature;
         return change;
     }
 

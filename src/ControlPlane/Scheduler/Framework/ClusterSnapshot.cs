@@ -3,32 +3,47 @@ using System.Collections.Immutable;
 
 namespace MiniKube.ControlPlane.Scheduler.Framework;
 
-/// <summary>The nodes, in the order of their names, and the storage as of the start of a scheduling cycle. Immutable; snapshots of the same
-/// set of nodes share their index, so that taking one costs a copy of references.</summary>
+/// <summary>The nodes and the storage as of the start of a scheduling cycle. Immutable, except for the indexes that scores use. Snapshots
+/// of the same set of nodes share their positions, so that taking one costs a copy of references.</summary>
 public sealed class ClusterSnapshot
 {
     private readonly NodeInfo[] _nodes;
     private readonly FrozenDictionary<string, int> _index;
     private readonly ImmutableHashSet<int> _withAffinity;
+    private readonly LabelIndex? _labels;
+    private readonly ImageIndex? _images;
 
     public ClusterSnapshot(IEnumerable<NodeInfo> nodes)
     {
-        _nodes = [.. nodes.OrderBy(n => n.Name, StringComparer.Ordinal)];
+        _nodes = AlternateZones(nodes);
         _index = _nodes.Select((n, i) => KeyValuePair.Create(n.Name, i)).ToFrozenDictionary(StringComparer.Ordinal);
         _withAffinity = [.. Enumerable.Range(0, _nodes.Length).Where(i => _nodes[i].PodsWithAffinity.Count > 0)];
     }
 
-    private ClusterSnapshot(NodeInfo[] nodes, FrozenDictionary<string, int> index, ImmutableHashSet<int> withAffinity) =>
-        (_nodes, _index, _withAffinity) = (nodes, index, withAffinity);
+    internal ClusterSnapshot(IEnumerable<NodeInfo> nodes, LabelIndex labels, ImageIndex images)
+        : this(nodes) => (_labels, _images) = (labels, images);
+
+    private ClusterSnapshot(ClusterSnapshot earlier, NodeInfo[] nodes, ImmutableHashSet<int> withAffinity)
+    {
+        (_nodes, _index, _withAffinity) = (nodes, earlier._index, withAffinity);
+        (_labels, _images) = (earlier._labels, earlier._images);
+    }
 
     public static ClusterSnapshot Empty { get; } = new([]);
 
+    /// <summary>The zones take turns, so that a search that stops early has seen all of them.</summary>
     public IReadOnlyList<NodeInfo> Nodes => _nodes;
 
     public StorageSnapshot Storage { get; private init; } = StorageSnapshot.Empty;
 
     /// <summary>The nodes that have pods with affinity or anti-affinity, in any order.</summary>
     public IEnumerable<NodeInfo> NodesWithAffinity => _withAffinity.Select(i => _nodes[i]);
+
+    /// <summary>It may include later changes than the nodes do, so filters must not use it.</summary>
+    internal LabelIndex Labels => _labels ?? LabelIndex.Of(_nodes);
+
+    /// <inheritdoc cref="Labels"/>
+    internal ImageIndex Images => _images ?? ImageIndex.Of(_nodes);
 
     public NodeInfo? Get(string name) => _index.TryGetValue(name, out var at) ? _nodes[at] : null;
 
@@ -45,9 +60,15 @@ public sealed class ClusterSnapshot
             withAffinity = node.PodsWithAffinity.Count > 0 ? withAffinity.Add(at) : withAffinity.Remove(at);
         }
 
-        return new ClusterSnapshot(nodes, _index, withAffinity) { Storage = Storage };
+        return new ClusterSnapshot(this, nodes, withAffinity) { Storage = Storage };
     }
 
     public ClusterSnapshot With(StorageSnapshot storage) =>
-        ReferenceEquals(storage, Storage) ? this : new ClusterSnapshot(_nodes, _index, _withAffinity) { Storage = storage };
+        ReferenceEquals(storage, Storage) ? this : new ClusterSnapshot(this, _nodes, _withAffinity) { Storage = storage };
+
+    private static NodeInfo[] AlternateZones(IEnumerable<NodeInfo> nodes) =>
+    [
+        .. nodes.OrderBy(node => node.Name, StringComparer.Ordinal).GroupBy(node => node.Location)
+            .SelectMany(zone => zone.Index()).OrderBy(turn => turn.Index).Select(turn => turn.Item),
+    ];
 }

@@ -12,7 +12,7 @@ public sealed class FilterDiagnosis
     public IReadOnlyDictionary<string, PluginStatus> ByNode => _byNode;
 
     /// <summary>The status of nodes that were not evaluated.</summary>
-    public PluginStatus Absent { get; init; } = new(PluginCode.UnschedulableAndUnresolvable, []);
+    public PluginStatus Absent { get; set; } = new(PluginCode.UnschedulableAndUnresolvable, []);
 
     /// <summary>Why the pod was rejected before nodes were evaluated, or empty.</summary>
     public string PreFilterMessage { get; init; } = "";
@@ -23,6 +23,10 @@ public sealed class FilterDiagnosis
     /// <summary>The plugins that rejected nodes.</summary>
     public HashSet<string> Plugins { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The distinct causes for which nodes were rejected.</summary>
+    public IReadOnlySet<(string Plugin, RejectionKind Kind)> Causes() =>
+        Snapshot.Nodes.Select(node => For(node.Name)).Select(status => (status.Plugin, status.Kind)).ToHashSet();
+
     public PluginStatus For(string node) => _byNode.GetValueOrDefault(node, Absent);
 
     public void Reject(string node, PluginStatus status)
@@ -32,13 +36,15 @@ public sealed class FilterDiagnosis
     }
 
     /// <summary>The message for the user: <c>0/3 nodes are available: 1 node(s) were unschedulable, 2 Insufficient cpu.</c></summary>
-    public string Describe()
+    public string Describe() => PostFilterMessage.Length > 0 ? $"{DescribeFilters()} {PostFilterMessage}" : DescribeFilters();
+
+    /// <summary>The message without the result of PostFilter.</summary>
+    public string DescribeFilters()
     {
         if (Snapshot.Nodes.Count == 0) return "no nodes available to schedule pods";
         var text = $"0/{Snapshot.Nodes.Count} nodes are available:";
         var reasons = PreFilterMessage.Length > 0 ? PreFilterMessage : string.Join(", ", Histogram());
-        if (reasons.Length > 0) text += $" {reasons}.";
-        return PostFilterMessage.Length > 0 ? $"{text} {PostFilterMessage}" : text;
+        return reasons.Length > 0 ? $"{text} {reasons}." : text;
     }
 
     private IEnumerable<string> Histogram()

@@ -9,7 +9,7 @@ public static class FilterRunner
         foreach (var plugin in state.Filters(profile))
         {
             var status = plugin.Filter(state, pod, node);
-            if (!status.IsSuccess) return status with { Plugin = plugin.Name };
+            if (!status.IsSuccess) return status.From(plugin, "Filter");
         }
 
         return PluginStatus.Success;

@@ -59,7 +59,7 @@ public interface IPostFilterPlugin : IPlugin
 
 /// <param name="NominatedNode">The node on which the pod will fit soon. Null if there is none, empty to clear an earlier
 /// nomination.</param>
-/// <param name="Writes">The requests that make room on that node. Other pods are scheduled while they run.</param>
+/// <param name="Writes">The requests that make room for the pod. Other pods are scheduled while they run.</param>
 public sealed record PostFilterResult(PluginStatus Status, string? NominatedNode, Task? Writes = null);
 
 /// <summary>Prepares the scoring of the nodes that can run the pod.</summary>

@@ -8,6 +8,9 @@ namespace MiniKube.ControlPlane.Scheduler.Framework;
 /// <summary>A node with its pods and the sums of their requests. It is immutable, so that a snapshot is a list of references.</summary>
 public sealed record NodeInfo
 {
+    public const string OldZoneLabel = "failure-domain.beta.kubernetes.io/zone";
+    public const string OldRegionLabel = "failure-domain.beta.kubernetes.io/region";
+
     private static readonly Dictionary<string, long> NoImages = [];
 
     private NodeInfo(string name) => Name = name;
@@ -30,7 +33,7 @@ public sealed record NodeInfo
     /// <summary>The pods with host ports.</summary>
     public PodSet PodsWithPorts { get; private init; } = PodSet.Empty;
 
-    /// <summary>The pods with persistent volume claims.</summary>
+    /// <summary>The pods with persistent volume claims or inline disks.</summary>
     public PodSet PodsWithClaims { get; private init; } = PodSet.Empty;
 
     public ResourceAmounts Requested { get; private init; }
@@ -39,13 +42,23 @@ public sealed record NodeInfo
 
     public IReadOnlyDictionary<string, string> Labels => Node?.Labels ?? ImmutableDictionary<string, string>.Empty;
 
-    // The next three are read for every node that is filtered. They are copies, because following references to them took longer than
-    // the filters themselves.
+    // The next five are read for every node that is compared. They are copies, because following references to them took longer than
+    // the plugins themselves.
     public ImmutableArray<Taint> Taints { get; private init; } = [];
 
     public bool IsUnschedulable { get; private init; }
 
     public int PodCount { get; private init; }
+
+    /// <summary>Null if the node has no zone label.</summary>
+    public string? Zone { get; private init; }
+
+    public bool HasHostname { get; private init; }
+
+    /// <summary>The region and zone by which a snapshot orders the nodes.</summary>
+    internal (string Region, string Zone) Location => (
+        Labels.GetValueOrDefault(OldRegionLabel) ?? Labels.GetValueOrDefault(WellKnownLabels.Region, ""),
+        Labels.GetValueOrDefault(OldZoneLabel) ?? Zone ?? "");
 
     // The totals are copied, because filters and scores read them for every node.
     private ResourceSum Requests { get; init => (field, Requested) = (value, value.Total); } = ResourceSum.Zero;
@@ -65,6 +78,8 @@ public sealed record NodeInfo
         Allocatable = ResourceAmounts.Of(node?.Status?.Allocatable),
         Taints = [.. node?.Spec?.Taints ?? []],
         IsUnschedulable = node?.Spec?.Unschedulable == true,
+        Zone = node?.Labels.GetValueOrDefault(WellKnownLabels.Zone),
+        HasHostname = node?.Labels.ContainsKey(WellKnownLabels.Hostname) == true,
     };
 
     /// <summary>The node with this pod, which replaces an earlier state of the same pod.</summary>
@@ -77,7 +92,7 @@ public sealed record NodeInfo
             PodCount = others.PodCount + 1,
             PodsWithAffinity = pod.HasAffinity ? others.PodsWithAffinity.With(pod) : others.PodsWithAffinity,
             PodsWithPorts = pod.Ports.Count > 0 ? others.PodsWithPorts.With(pod) : others.PodsWithPorts,
-            PodsWithClaims = pod.Claims.Count > 0 ? others.PodsWithClaims.With(pod) : others.PodsWithClaims,
+            PodsWithClaims = pod.HasStorage ? others.PodsWithClaims.With(pod) : others.PodsWithClaims,
             Requests = others.Requests.Plus(pod.Requests),
             NonZeroRequests = others.NonZeroRequests.Plus(pod.NonZeroRequests),
         };
@@ -93,7 +108,7 @@ public sealed record NodeInfo
             PodCount = PodCount - 1,
             PodsWithAffinity = gone.HasAffinity ? PodsWithAffinity.Without(uid) : PodsWithAffinity,
             PodsWithPorts = gone.Ports.Count > 0 ? PodsWithPorts.Without(uid) : PodsWithPorts,
-            PodsWithClaims = gone.Claims.Count > 0 ? PodsWithClaims.Without(uid) : PodsWithClaims,
+            PodsWithClaims = gone.HasStorage ? PodsWithClaims.Without(uid) : PodsWithClaims,
             Requests = Requests.Minus(gone.Requests),
             NonZeroRequests = NonZeroRequests.Minus(gone.NonZeroRequests),
         };

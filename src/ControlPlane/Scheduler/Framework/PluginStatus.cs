@@ -21,11 +21,24 @@ public enum PluginCode
     Skip,
 }
 
+/// <summary>Tells apart the rejections of one plugin, for programs that give advice.</summary>
+public enum RejectionKind
+{
+    Other,
+    TooManyPods,
+    /// <summary>The pod needs other pods nearby.</summary>
+    PodAffinity,
+    /// <summary>The node cannot reach a volume that is already bound.</summary>
+    VolumeAffinity,
+}
+
 /// <summary>The result of a plugin, with reasons for the user. Only errors have an exception.</summary>
 public sealed record PluginStatus(PluginCode Code, IReadOnlyList<string> Reasons, string Plugin = "", Exception? Fault = null)
 {
     public static readonly PluginStatus Success = new(PluginCode.Success, []);
     public static readonly PluginStatus Skip = new(PluginCode.Skip, []);
+
+    public RejectionKind Kind { get; init; }
 
     public bool IsSuccess => Code == PluginCode.Success;
 
@@ -40,4 +53,12 @@ public sealed record PluginStatus(PluginCode Code, IReadOnlyList<string> Reasons
     public static PluginStatus Unresolvable(params string[] reasons) => new(PluginCode.UnschedulableAndUnresolvable, reasons);
 
     public static PluginStatus Error(string reason, Exception? fault = null) => new(PluginCode.Error, [reason], "", fault);
+
+    /// <summary>Adds the plugin that returned the status. The message of an error also names it.</summary>
+    public PluginStatus From(IPlugin plugin, string extensionPoint)
+    {
+        if (Code != PluginCode.Error) return this with { Plugin = plugin.Name };
+        var origin = extensionPoint == "Filter" ? $"\"{plugin.Name}\" filter plugin" : $"{extensionPoint} plugin \"{plugin.Name}\"";
+        return this with { Plugin = plugin.Name, Reasons = [$"running {origin}: {Message}"] };
+    }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
@@ -30,17 +31,15 @@ public sealed class PodInfo : IKubeObject
         NodeName = string.IsNullOrEmpty(Spec.NodeName) ? null : Spec.NodeName;
         SchedulerName = Spec.SchedulerName ?? Profile.DefaultName;
         Priority = Spec.Priority ?? 0;
-        Owner = pod.ControllerRef is { Kind: "ReplicaSet" or "StatefulSet" or "ReplicationController" } owner
-            ? $"{pod.Namespace}/{owner.Uid}"
-            : null;
         IsTerminal = pod.IsTerminal || Metadata.DeletionGracePeriodSeconds == 0;
         IsPreempted = pod.IsBeingDeleted && pod.Condition("DisruptionTarget") is { Status: "True", Reason: PreemptionReason };
         StartTime = Status.StartTime?.Value ?? DateTimeOffset.MaxValue;
         Requests = ResourceAmounts.Of(PodResources.Requests(pod));
-        NonZeroRequests = ResourceAmounts.Of(PodResources.Requests(pod, DefaultRequests));
+        NonZeroRequests = ResourceAmounts.Of(PodResources.Requests(pod, DefaultsFor(pod)));
         Limits = ResourceAmounts.Of(PodResources.SumOfLimits(pod));
         Ports = HostPort.Of(pod);
         Claims = PodClaim.Of(pod);
+        Disks = Spec.Volumes?.Any(IsDisk) == true ? [.. Spec.Volumes.Where(IsDisk)] : Array.Empty<Volume>();
         HasAffinity = Spec.Affinity is { } affinity && (affinity.PodAffinity is not null || affinity.PodAntiAffinity is not null)
             && !pod.Annotations.ContainsKey(MirrorPod.Annotation);
         if (isWhole && !IsTerminal) return;
@@ -70,10 +69,8 @@ public sealed class PodInfo : IKubeObject
 
     public int Priority { get; }
 
-    /// <summary>The namespace and UID of the ReplicaSet, StatefulSet or ReplicationController, whose pods are alike.</summary>
-    public string? Owner { get; }
-
-    /// <summary>Whether the pod has ended, or is kept only by finalizers. Quotas do not count such pods either.</summary>
+    /// <summary>Whether the pod has ended, or is kept only by finalizers. Unlike Kubernetes, the latter takes no room on its node,
+    /// because quotas do not count it either.</summary>
     public bool IsTerminal { get; }
 
     /// <summary>Whether the pod is ending because a scheduler evicted it for another.</summary>
@@ -86,6 +83,9 @@ public sealed class PodInfo : IKubeObject
 
     public ResourceAmounts NonZeroRequests { get; }
 
+    /// <summary>What NodeResourcesFit scores a waiting pod by. As in Kubernetes, requests at the level of the pod do not count.</summary>
+    public ResourceAmounts ScoredRequests => Spec.Resources is null ? NonZeroRequests : OfContainers.Value;
+
     /// <summary>Only for metrics.</summary>
     public ResourceAmounts Limits { get; }
 
@@ -94,9 +94,17 @@ public sealed class PodInfo : IKubeObject
     /// <summary>The persistent volume claims of the pod.</summary>
     public IReadOnlyList<PodClaim> Claims { get; }
 
+    /// <summary>The volumes that name a disk without a claim.</summary>
+    public IReadOnlyList<Volume> Disks { get; }
+
+    public bool HasStorage => Claims.Count > 0 || Disks.Count > 0;
+
     /// <summary>Whether the pod has affinity or anti-affinity to other pods. Always false for mirror pods, because a node could
     /// otherwise use one to block scheduling on all other nodes.</summary>
     public bool HasAffinity { get; }
+
+    private StrongBox<ResourceAmounts> OfContainers =>
+        field ??= new(ResourceAmounts.Of(PodResources.Requests(new Pod { Spec = Spec with { Resources = null } }, DefaultRequests)));
 
     public bool Uses(PersistentVolumeClaim claim)
     {
@@ -114,6 +122,14 @@ public sealed class PodInfo : IKubeObject
 
     /// <summary>Keeps all of the pod even if it has a node, for extenders that get the victims of a preemption.</summary>
     public static PodInfo Whole(Pod pod) => new(pod, isWhole: true);
+
+    private static bool IsDisk(Volume volume) => volume is { AwsElasticBlockStore: not null } or { GcePersistentDisk: not null }
+        or { AzureDisk: not null } or { Cinder: not null } or { PortworxVolume: not null } or { Iscsi: not null } or { Rbd: not null };
+
+    /// <summary>A pod with requests of its own only gets the defaults of resources that it does not request at all.</summary>
+    private static Dictionary<string, Quantity> DefaultsFor(Pod pod) => pod.Spec?.Resources?.Requests is { Count: > 0 }
+        ? DefaultRequests.ExceptBy(PodResources.Requests(pod).Keys, request => request.Key).ToDictionary()
+        : DefaultRequests;
 
     private static ObjectMeta Shorten(ObjectMeta metadata) => new()
     {

@@ -2,10 +2,12 @@ using System.Collections.Concurrent;
 
 namespace MiniKube.ControlPlane.Scheduler.Framework;
 
-/// <summary>Pods that wait for Permit plugins to allow or reject them.</summary>
+/// <summary>Pods that have a node, and wait for Permit or PreBind plugins before they are bound.</summary>
 public sealed class WaitingPods(TimeProvider time)
 {
     private readonly ConcurrentDictionary<string, Entry> _waiting = new(StringComparer.Ordinal);
+
+    private readonly Dictionary<string, CancellationTokenSource> _preparing = new(StringComparer.Ordinal);
 
     public IEnumerable<PodInfo> List() => _waiting.Values.Select(e => e.Pod);
 
@@ -25,6 +27,28 @@ public sealed class WaitingPods(TimeProvider time)
     {
         if (_waiting.TryGetValue(uid, out var entry))
             entry.Answer.TrySetResult(PluginStatus.Unschedulable(message) with { Plugin = plugin });
+    }
+
+    /// <summary>Ends the wait of a pod, which then returns to the queue. False if the pod does not wait any more.</summary>
+    public bool TryInterrupt(string uid)
+    {
+        lock (_preparing)
+        {
+            if (!_preparing.Remove(uid, out var wait)) return false;
+            _ = wait.CancelAsync(); // The callbacks must not run under the lock.
+            return true;
+        }
+    }
+
+    internal void AllowInterruption(string uid, CancellationTokenSource wait)
+    {
+        lock (_preparing) _preparing[uid] = wait;
+    }
+
+    /// <returns>False if the pod has been interrupted.</returns>
+    internal bool ForbidInterruption(string uid)
+    {
+        lock (_preparing) return _preparing.Remove(uid);
     }
 
     internal void Add(PodInfo pod, IEnumerable<string> plugins) => _waiting[pod.Uid] = new Entry(pod, [.. plugins]);

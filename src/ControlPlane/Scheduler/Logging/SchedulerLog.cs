@@ -10,6 +10,9 @@ internal static partial class SchedulerLog
     [LoggerMessage(Level = LogLevel.Information, Message = "Unable to schedule pod {pod}: {reason}")]
     public static partial void Unschedulable(ILogger log, string pod, string reason);
 
+    [LoggerMessage(Level = LogLevel.Information, Message = "Waiting to schedule pod {pod} until node {node} has its volumes and devices")]
+    public static partial void Waiting(ILogger log, string pod, string node);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "Skipping extender {extender} for pod {pod}: {reason}")]
     public static partial void ExtenderSkipped(ILogger log, string extender, string pod, string reason);
 

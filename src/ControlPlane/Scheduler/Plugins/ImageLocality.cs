@@ -13,32 +13,35 @@ public sealed class ImageLocality : IPreScorePlugin, IScorePlugin
 
     public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot)
     {
-        var wanted = Images(pod)
-            .Select(name => new Image(name, (double)nodes.Count(n => n.Images.ContainsKey(name)) / nodes.Count))
-            .ToArray();
-        if (Array.TrueForAll(wanted, i => i.Share == 0)) return PluginStatus.Skip;
-        state.Write(PluginName, wanted);
+        var containers = (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers).Select(c => c.Image ?? "").ToList();
+        var volumes = (pod.Spec.Volumes ?? []).Select(v => v.Image?.Reference).OfType<string>();
+        var images = new List<(string Name, long Bytes)>();
+        foreach (var name in containers.Concat(volumes).Select(Tagged))
+        {
+            var (size, holders) = snapshot.Images.Get(name);
+            if (holders > 0) images.Add((name, (long)(size * ((double)holders / snapshot.Nodes.Count))));
+        }
+
+        if (images.Count == 0) return PluginStatus.Skip;
+        state.Write(PluginName, new Wanted(images, MostPerContainer * Math.Max(1, containers.Count)));
         return PluginStatus.Success;
     }
 
     public long Score(CycleState state, PodInfo pod, NodeInfo node)
     {
-        if (state.Read<Image[]>(PluginName) is not { } wanted) return 0;
+        if (state.Read<Wanted>(PluginName) is not var (images, most)) return 0;
         long sum = 0;
-        foreach (var image in wanted)
+        foreach (var (name, bytes) in images)
         {
-            if (node.Images.TryGetValue(image.Name, out var size)) sum += (long)(size * image.Share);
+            if (node.Images.ContainsKey(name)) sum += bytes;
         }
 
-        var most = MostPerContainer * wanted.Length;
         return Scores.Max * (Math.Clamp(sum, Least, most) - Least) / (most - Least);
     }
 
-    private static IEnumerable<string> Images(PodInfo pod) =>
-        (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers).Select(c => Tagged(c.Image ?? ""));
-
     private static string Tagged(string image) => image.LastIndexOf(':') <= image.LastIndexOf('/') ? image + ":latest" : image;
 
-    /// <param name="Share">The share of nodes that have the image.</param>
-    private sealed record Image(string Name, double Share);
+    /// <param name="Images">Each with its size, multiplied by the share of all nodes that have it.</param>
+    /// <param name="MaxBytes">The sum that gets the full score.</param>
+    private sealed record Wanted(List<(string Name, long Bytes)> Images, long MaxBytes);
 }

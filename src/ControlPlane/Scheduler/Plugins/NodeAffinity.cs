@@ -2,7 +2,9 @@ using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Hosting.Options;
 using CoreNodeAffinity = MiniKube.Machinery.Api.Types.Core.NodeAffinity;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
@@ -20,7 +22,23 @@ public sealed class NodeAffinity(CoreNodeAffinity added) : IPreFilterPlugin, IFi
 
     public string Name => PluginName;
 
-    public static CoreNodeAffinity ReadArguments(YamlObject arguments) => arguments.Typed<CoreNodeAffinity>("addedAffinity") ?? NoneAdded;
+    /// <exception cref="ConfigurationException">A term is not valid.</exception>
+    public static CoreNodeAffinity ReadArguments(YamlObject arguments)
+    {
+        var affinity = arguments.Typed<CoreNodeAffinity>("addedAffinity") ?? NoneAdded;
+        var required = affinity.RequiredDuringSchedulingIgnoredDuringExecution?.NodeSelectorTerms ?? [];
+        var preferred = (affinity.PreferredDuringSchedulingIgnoredDuringExecution ?? []).Where(t => t.Weight != 0)
+            .Select(t => t.Preference);
+        try
+        {
+            foreach (var term in required.Concat(preferred).OfType<NodeSelectorTerm>()) Validate(term);
+            return affinity;
+        }
+        catch (FormatException e)
+        {
+            throw new ConfigurationException($"{arguments.Path}.addedAffinity: {e.Message}");
+        }
+    }
 
     public IReadOnlyList<EventHint> Hints { get; } =
     [
@@ -63,6 +81,19 @@ public sealed class NodeAffinity(CoreNodeAffinity added) : IPreFilterPlugin, IFi
     public void Normalize(CycleState state, PodInfo pod, Span<long> scores) => Scores.Normalize(scores);
 
     private IReadOnlyList<NodeSelectorTerm>? AddedTerms => added.RequiredDuringSchedulingIgnoredDuringExecution?.NodeSelectorTerms;
+
+    private static void Validate(NodeSelectorTerm term)
+    {
+        foreach (var expression in term.MatchExpressions ?? [])
+        {
+            if (!Enum.TryParse<SelectorOperator>(expression.Operator, out var known))
+                throw new FormatException($"operator: Unsupported value: \"{expression.Operator}\"");
+            _ = Requirement.Create(expression.Key, known, expression.Values ?? []);
+        }
+
+        if (term.MatchFields?.Any(field => field is not { Operator: "In" or "NotIn", Values.Count: 1 }) == true)
+            throw new FormatException("matchFields: must have the operator In or NotIn, and one element");
+    }
 
     private static NodeSelector? Required(PodInfo pod) =>
         pod.Spec.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution;

@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins.Devices;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
 
@@ -15,8 +16,21 @@ public sealed class NodeResourcesBalancedAllocation(IReadOnlyList<string> resour
 
     public string Name => PluginName;
 
-    public static IReadOnlyList<string> ReadArguments(YamlObject arguments) =>
-        [.. arguments.List("resources").Select(r => r.Text("name") ?? "")];
+    /// <exception cref="ConfigurationException">A resource is repeated, or has a weight other than 1.</exception>
+    public static IReadOnlyList<string> ReadArguments(YamlObject arguments)
+    {
+        List<string> names = [];
+        foreach (var resource in arguments.List("resources"))
+        {
+            var name = resource.Text("name") ?? "";
+            if (names.Contains(name)) throw new ConfigurationException($"{resource.Path}.name: Duplicate value: \"{name}\"");
+            if (resource.Weight() != 1) throw new ConfigurationException($"{resource.Path}.weight: must be 1");
+            resource.RefuseOthers();
+            names.Add(name);
+        }
+
+        return names.Count > 0 ? names : DefaultResources;
+    }
 
     // A pod that requests nothing does not change the balance.
     public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot) =>
@@ -30,9 +44,10 @@ public sealed class NodeResourcesBalancedAllocation(IReadOnlyList<string> resour
         var count = 0;
         foreach (var name in _resources)
         {
+            if (!ScoringStrategy.Counts(name, pod.Requests)) continue;
             var (used, has) = (node.Requested.Get(name), node.Allocatable.Get(name));
             if (has == 0) (used, has) = DynamicResources.UsageOf(state, name, node);
-            if (has == 0 || (!ScoringStrategy.IsBasic(name) && pod.Requests.Get(name) == 0)) continue;
+            if (has == 0) continue;
             before[count] = Math.Min(1, (double)used / has);
             after[count++] = Math.Min(1, (double)(used + pod.Requests.Get(name)) / has);
         }

@@ -1,6 +1,8 @@
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins.Devices;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
 
@@ -13,11 +15,15 @@ public sealed class NodeResourcesFit(FitArguments arguments) : IPreFilterPlugin,
 
     public string Name => PluginName;
 
-    /// <exception cref="ConfigurationException">The scoring strategy is not supported.</exception>
-    public static FitArguments ReadArguments(YamlObject arguments) => new(
-        arguments.Object("scoringStrategy") is { } scoring ? ScoringStrategy.Read(scoring) : ScoringStrategy.Default,
-        arguments.Texts("ignoredResources"),
-        arguments.Texts("ignoredResourceGroups"));
+    /// <exception cref="ConfigurationException">A name is not valid, or the scoring strategy is not supported.</exception>
+    public static FitArguments ReadArguments(YamlObject arguments)
+    {
+        var groups = arguments.LabelNames("ignoredResourceGroups");
+        if (groups.Any(group => group.Contains('/', StringComparison.Ordinal)))
+            throw new ConfigurationException($"{arguments.Path}.ignoredResourceGroups: resource group name can't contain '/'");
+        var strategy = arguments.Object("scoringStrategy") is { } scoring ? ScoringStrategy.Read(scoring) : ScoringStrategy.Default;
+        return new FitArguments(strategy, arguments.LabelNames("ignoredResources"), groups);
+    }
 
     public IReadOnlyList<EventHint> Hints { get; } =
     [
@@ -35,8 +41,12 @@ public sealed class NodeResourcesFit(FitArguments arguments) : IPreFilterPlugin,
         var missing = Insufficient(pod, node, arguments, state);
         if (missing.Count == 0) return PluginStatus.Success;
         var never = missing.Exists(m => m.Never);
-        return new PluginStatus(never ? PluginCode.UnschedulableAndUnresolvable : PluginCode.Unschedulable,
-            [.. missing.Select(m => m.Reason)]);
+        var code = never ? PluginCode.UnschedulableAndUnresolvable : PluginCode.Unschedulable;
+        var lacksOnlySlots = missing.Count == 1 && node.PodCount >= node.Allocatable.Pods;
+        return new PluginStatus(code, [.. missing.Select(m => m.Reason)])
+        {
+            Kind = lacksOnlySlots ? RejectionKind.TooManyPods : RejectionKind.Other,
+        };
     }
 
     public long Score(CycleState state, PodInfo pod, NodeInfo node) => arguments.Strategy.Score(pod, node, state);
@@ -72,6 +82,9 @@ public sealed record FitArguments(ScoringStrategy Strategy, IReadOnlySet<string>
 {
     public static FitArguments Default { get; } = new(ScoringStrategy.Default, new HashSet<string>(), new HashSet<string>());
 
-    public bool Ignores(string resource) =>
-        Ignored.Contains(resource) || (IgnoredGroups.Count > 0 && IgnoredGroups.Contains(resource.Split('/')[0]));
+    public bool Ignores(string resource)
+    {
+        var isListed = Ignored.Contains(resource) || (IgnoredGroups.Count > 0 && IgnoredGroups.Contains(resource.Split('/')[0]));
+        return isListed && PodResources.IsExtended(resource);
+    }
 }

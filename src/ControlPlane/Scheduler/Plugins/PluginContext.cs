@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Devices;
 using MiniKube.ControlPlane.Scheduler.Extenders;
@@ -30,6 +31,8 @@ public sealed record PluginContext
     public required IVolumeWriter Volumes { get; init; }
 
     public required StorageSignal StorageChanges { get; init; }
+
+    internal PodSelectors Selectors { get; init; } = new();
 
     internal DeviceCache Devices { get; init; } = new();
 

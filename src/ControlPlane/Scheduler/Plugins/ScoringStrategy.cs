@@ -31,8 +31,9 @@ public sealed record ScoringStrategy(ScoringStrategyType Type, ImmutableArray<(s
     /// <exception cref="ConfigurationException">The strategy is not supported.</exception>
     public static ScoringStrategy Read(YamlObject strategy)
     {
+        // Unlike Kubernetes, the type may be left out.
         var text = strategy.Text("type") ?? nameof(ScoringStrategyType.LeastAllocated);
-        if (!Enum.TryParse<ScoringStrategyType>(text, out var type) || !Enum.IsDefined(type))
+        if (!Enum.TryParse<ScoringStrategyType>(text, out var type) || type.ToString() != text)
             throw new ConfigurationException($"scoring strategy \"{text}\" is not supported");
         var resources = strategy.List("resources").Select(ReadResource).ToImmutableArray();
         var read = new ScoringStrategy(type, resources.Length > 0 ? resources : Default.Resources)
@@ -41,6 +42,8 @@ public sealed record ScoringStrategy(ScoringStrategyType Type, ImmutableArray<(s
                 ? UtilizationShape.Read(strategy.Object("requestedToCapacityRatio"))
                 : null,
         };
+        if (read.Shape is null && strategy.Object("requestedToCapacityRatio") is { } ratio)
+            throw new ConfigurationException($"{ratio.Path}: Forbidden: must be nil when type is not RequestedToCapacityRatio");
         strategy.RefuseOthers();
         return read;
     }
@@ -49,12 +52,14 @@ public sealed record ScoringStrategy(ScoringStrategyType Type, ImmutableArray<(s
     public long Score(PodInfo pod, NodeInfo node, CycleState? state = null)
     {
         long score = 0, weights = 0;
+        var asked = pod.ScoredRequests;
         foreach (var (name, weight) in Resources)
         {
+            if (!Counts(name, asked)) continue;
             var (used, has) = (node.NonZeroRequested.Get(name), node.Allocatable.Get(name));
             if (has == 0) (used, has) = DynamicResources.UsageOf(state, name, node);
-            if (has == 0 || (!IsBasic(name) && pod.Requests.Get(name) == 0)) continue;
-            var part = Part(used + pod.NonZeroRequests.Get(name), has);
+            if (has == 0) continue;
+            var part = Part(used + asked.Get(name), has);
             if (part == 0 && Shape is not null) continue;
             score += part * weight;
             weights += weight;
@@ -64,11 +69,13 @@ public sealed record ScoringStrategy(ScoringStrategyType Type, ImmutableArray<(s
         return Shape is null ? score / weights : (long)Math.Round((double)score / weights, MidpointRounding.AwayFromZero);
     }
 
-    internal static bool IsBasic(string name) => name is ResourceAmounts.Cpu or ResourceAmounts.MemoryName;
+    /// <summary>Huge pages and extended resources only count for pods that request them.</summary>
+    internal static bool Counts(string name, in ResourceAmounts requested) =>
+        name is ResourceAmounts.Cpu or ResourceAmounts.MemoryName or ResourceAmounts.EphemeralStorageName || requested.Get(name) > 0;
 
     private static (string Name, long Weight) ReadResource(YamlObject resource)
     {
-        var weight = resource.Number("weight") ?? 1;
+        var weight = resource.Weight();
         if (weight is < 1 or > 100)
             throw new ConfigurationException(
                 $"{resource.Path}.weight: {weight}, resource weight should be a positive value, less than 100");

@@ -9,6 +9,8 @@ public sealed class TaintToleration : IFilterPlugin, IScorePlugin, IEventHintPlu
 {
     public const string PluginName = "TaintToleration";
 
+    private static readonly PluginStatus Rejection = PluginStatus.Unresolvable("node(s) had untolerated taint(s)");
+
     public string Name => PluginName;
 
     public IReadOnlyList<EventHint> Hints { get; } =
@@ -18,11 +20,8 @@ public sealed class TaintToleration : IFilterPlugin, IScorePlugin, IEventHintPlu
         new(ClusterEvent.PodUpdated),
     ];
 
-    public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node)
-    {
-        if (node.Taints.IsEmpty || Untolerated(pod, node.Taints) is not { } taint) return PluginStatus.Success;
-        return PluginStatus.Unresolvable($"node(s) had untolerated taint {{{taint.Key}: {taint.Value}}}");
-    }
+    public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node) =>
+        node.Taints.IsEmpty || Untolerated(pod, node.Taints) is null ? PluginStatus.Success : Rejection;
 
     /// <summary>The number of PreferNoSchedule taints that the pod does not tolerate. Normalizing reverses the order.</summary>
     public long Score(CycleState state, PodInfo pod, NodeInfo node) => node.Taints.IsEmpty ? 0 : CountUntolerated(pod, node);

@@ -15,7 +15,8 @@ using MiniKube.Machinery.Client.Rest;
 namespace MiniKube.ControlPlane.Scheduler.Preemption;
 
 /// <summary>Evicts victims through the API server, with a DisruptionTarget condition and an event that give the reason.</summary>
-public sealed class PreemptionWriter(KubeClient client, ILister<PodDisruptionBudget> budgets, IEventRecorder events,
+/// <param name="eventsOf">Returns the recorder of a profile.</param>
+public sealed class PreemptionWriter(KubeClient client, ILister<PodDisruptionBudget> budgets, Func<string, IEventRecorder> eventsOf,
     SchedulerMetrics metrics, TimeProvider time, ILogger log)
     : IPreemptionWriter
 {
@@ -28,6 +29,9 @@ public sealed class PreemptionWriter(KubeClient client, ILister<PodDisruptionBud
 
     /// <summary>If false, no failure is remembered, and preemption chooses the same victims again, as in Kubernetes.</summary>
     public bool MultiTenant { get; init; } = true;
+
+    /// <summary>Victims that still wait to be bound return to the queue, and are not deleted.</summary>
+    public WaitingPods? Waiting { get; init; }
 
     public Task EvictAsync(IReadOnlyList<PodInfo> victims, PodInfo preemptor, string node, CancellationToken cancellationToken)
     {
@@ -63,13 +67,21 @@ public sealed class PreemptionWriter(KubeClient client, ILister<PodDisruptionBud
     {
         if (victim.IsBeingDeleted) return;
         SchedulerLog.Preempting(log, victim.Key, node, preemptor.Key);
+        var events = eventsOf(preemptor.SchedulerName);
+        var message = $"Preempted by pod {preemptor.Uid} on node {node}";
+        if (Waiting?.TryInterrupt(victim.Uid) == true)
+        {
+            events.Event(victim, "Normal", "Preempted", $"{message} (in kube-scheduler memory).");
+            return;
+        }
+
         try
         {
             await client.Resource<Pod>().PatchAsync(victim.Namespace, victim.Name, PatchKind.StrategicMerge,
                 Disrupted(victim, preemptor), "status", cancellationToken);
             var options = new DeleteOptions { Preconditions = new Preconditions { Uid = victim.Uid } };
             await client.Resource<Pod>().DeleteAsync(victim.Namespace, victim.Name, options, cancellationToken);
-            events.Event(victim, "Normal", "Preempted", $"Preempted by pod {preemptor.Uid} on node {node}");
+            events.Event(victim, "Normal", "Preempted", message);
         }
         catch (StatusException e) when (e.IsNotFound || e.IsConflict)
         {

@@ -12,6 +12,8 @@ public static class ConfigurationReader
 {
     private const string ApiVersion = "kubescheduler.config.k8s.io/v1";
 
+    private static readonly string[] RemovedPlugins = ["AzureDiskLimits", "CinderLimits", "EBSLimits", "GCEPDLimits"];
+
     /// <exception cref="ConfigurationException">The file cannot be read or used.</exception>
     public static SchedulerConfiguration Load(string path)
     {
@@ -47,10 +49,10 @@ public static class ConfigurationReader
         var twice = profiles.GroupBy(p => p.SchedulerName).FirstOrDefault(g => g.Count() > 1);
         if (twice is not null) throw new ConfigurationException($"duplicate profile with scheduler name \"{twice.Key}\"");
 
-        // There are no endpoints for profiling, and another leader's cache would be no use if it were not up to date.
-        root.Expect("enableProfiling", "false");
-        root.Expect("enableContentionProfiling", "false");
-        root.Expect("delayCacheUntilActive", "false");
+        // These change no decision. There are no endpoints for profiling, and a standby always keeps its cache up to date.
+        _ = root.Truth("enableProfiling");
+        _ = root.Truth("enableContentionProfiling");
+        _ = root.Truth("delayCacheUntilActive");
         var extenders = ExtenderConfiguration.ReadAll(root.List("extenders"));
         var configuration = new SchedulerConfiguration
         {
@@ -104,6 +106,7 @@ public static class ConfigurationReader
             }
         }
 
+        // Unlike Kubernetes, one of several profiles may leave out its name.
         var read = new ProfileConfiguration
         {
             SchedulerName = profile.Text("schedulerName") ?? ProfileConfiguration.DefaultName,
@@ -118,10 +121,17 @@ public static class ConfigurationReader
     private static PluginSet ReadSet(YamlObject? set)
     {
         if (set is null) return PluginSet.Empty;
-        var enabled = set.List("enabled").Select(e => new EnabledPlugin(Known(e.Text("name")), e.Number("weight"))).ToList();
-        var disabled = set.List("disabled").Select(d => d.Text("name") ?? "").ToHashSet(StringComparer.Ordinal);
+        var enabled = set.List("enabled").Select(ReadPlugin).Select(plugin => plugin with { Name = Known(plugin.Name) }).ToList();
+        var disabled = set.List("disabled").Select(entry => ReadPlugin(entry).Name).ToHashSet(StringComparer.Ordinal);
         set.RefuseOthers();
         return new PluginSet(enabled, disabled);
+    }
+
+    private static EnabledPlugin ReadPlugin(YamlObject entry)
+    {
+        var plugin = new EnabledPlugin(entry.Text("name") ?? "", entry.Number("weight"));
+        entry.RefuseOthers();
+        return plugin.Weight < 0 ? throw new ConfigurationException($"{entry.Path}.weight: must not be negative") : plugin;
     }
 
     private static string Known(string? name) =>
@@ -130,13 +140,20 @@ public static class ConfigurationReader
     private static Dictionary<string, object> ReadArguments(IEnumerable<YamlObject> list)
     {
         var arguments = new Dictionary<string, object>(StringComparer.Ordinal);
+        var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var entry in list)
         {
-            var name = Known(entry.Text("name"));
-            if (entry.Object("args") is not { } args) continue;
-            var read = PluginRegistry.All.First(p => p.Name == name).ReadArguments
-                ?? throw new ConfigurationException($"arguments of plugin \"{name}\" are not supported");
-            args.Accept("apiVersion", "kind");
+            var name = entry.Text("name") ?? "";
+            var args = entry.Object("args");
+            entry.RefuseOthers();
+            if (!seen.Add(name)) throw new ConfigurationException($"{entry.Path}: Duplicate value: \"{name}\"");
+            if (RemovedPlugins.Contains(name))
+                throw new ConfigurationException($"{entry.Path}: Invalid value: \"{name}\": was invalid in version \"{ApiVersion}\"");
+
+            // As in Kubernetes, arguments that no plugin reads are ignored.
+            if (args is null || PluginRegistry.All.FirstOrDefault(p => p.Name == name)?.ReadArguments is not { } read) continue;
+            args.Expect("apiVersion", ApiVersion);
+            args.Expect("kind", $"{name}Args");
             arguments[name] = read(args);
             args.RefuseOthers();
         }

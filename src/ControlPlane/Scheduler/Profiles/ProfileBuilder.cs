@@ -13,11 +13,12 @@ public static class ProfileBuilder
     public static IReadOnlySet<string> Points { get; } = new HashSet<string>(StringComparer.Ordinal)
     {
         MultiPoint, "preEnqueue", "queueSort", "preFilter", "filter", "postFilter", "preScore", "score", "reserve", "permit", "preBind",
-        "bind", "postBind",
+        "bind", "postBind", "placementGenerate", "placementScore",
     };
 
     /// <param name="registry">The plugins to choose from; null for those of <see cref="PluginRegistry"/>.</param>
-    /// <exception cref="ConfigurationException">The profile has no, or more than one, queue sort plugin, or no bind plugin.</exception>
+    /// <exception cref="ConfigurationException">A plugin is enabled twice or where it does not belong, or the profile lacks a queue sort
+    /// or bind plugin.</exception>
     public static Profile Build(ProfileConfiguration configuration, PluginContext context,
         IReadOnlyList<PluginRow>? registry = null)
     {
@@ -27,68 +28,83 @@ public static class ProfileBuilder
             Arguments = configuration.Arguments,
             Profile = () => made ?? throw new InvalidOperationException("the profile is not complete yet"),
         };
-        var multi = configuration.Plugins.GetValueOrDefault(MultiPoint, PluginSet.Empty);
-        var chosen = Chosen(registry ?? PluginRegistry.All, configuration, multi);
-        var plugins = chosen.Select(row => (Row: row, Plugin: row.Create(services))).ToList();
-        made = Assemble(configuration, multi, plugins) with { Extenders = context.Extenders };
+        registry ??= PluginRegistry.All;
+        var everywhere = EnabledEverywhere(registry, SetAt(configuration, MultiPoint));
+        var named = configuration.Plugins.Values.SelectMany(set => set.Enabled).Concat(everywhere).Select(e => e.Name).ToHashSet();
+        var plugins = registry.Where(row => named.Contains(row.Name)).ToDictionary(row => row.Name, row => (row, row.Create(services)));
+        made = Assemble(configuration, everywhere, plugins) with { Extenders = context.Extenders };
         return made;
     }
 
-    private static Profile Assemble(ProfileConfiguration configuration, PluginSet multi,
-        IReadOnlyList<(PluginRow Row, IPlugin Plugin)> plugins)
+    private static Profile Assemble(ProfileConfiguration configuration, List<EnabledPlugin> everywhere,
+        Dictionary<string, (PluginRow Row, IPlugin Plugin)> plugins)
     {
-        IReadOnlyList<T> At<T>(string point)
-            where T : IPlugin => Step<T>(configuration, multi, plugins, point);
-
         var sort = At<IQueueSortPlugin>("queueSort");
-        if (sort.Count != 1)
-            throw new ConfigurationException(
-                $"profile \"{configuration.SchedulerName}\" needs exactly one queue sort plugin, not {sort.Count}");
         var bind = At<IBindPlugin>("bind");
-        if (bind.Count == 0) throw new ConfigurationException($"profile \"{configuration.SchedulerName}\" needs a bind plugin");
+        var profile = $"profile with scheduler name \"{configuration.SchedulerName}\"";
+        if (sort.Count != 1) throw new ConfigurationException($"only one queue sort plugin required for {profile}, but got {sort.Count}");
+        if (bind.Count == 0) throw new ConfigurationException($"at least one bind plugin is needed for {profile}");
+        _ = At<IPlacementPlugin>("placementGenerate");
+        _ = At<IPlacementPlugin>("placementScore");
+        var filter = At<IFilterPlugin>("filter");
+        var score = At<IScorePlugin>("score");
+        var weights = SetAt(configuration, "score").Enabled.Concat(everywhere)
+            .ToLookup(e => e.Name, e => e.Weight is { } weight and not 0 ? weight : 1);
+
+        // Unlike Kubernetes, a plugin that filters or scores is also prepared if the profile disables that step.
         return new Profile(configuration.SchedulerName)
         {
             QueueSort = sort[0],
             PreEnqueue = At<IPreEnqueuePlugin>("preEnqueue"),
-            PreFilter = At<IPreFilterPlugin>("preFilter"),
-            Filter = At<IFilterPlugin>("filter"),
+            PreFilter = [.. At<IPreFilterPlugin>("preFilter").Union(filter.OfType<IPreFilterPlugin>())],
+            Filter = filter,
             PostFilter = At<IPostFilterPlugin>("postFilter"),
-            PreScore = At<IPreScorePlugin>("preScore"),
-            Score = [.. At<IScorePlugin>("score").Select(s => new WeightedScore(s, WeightOf(configuration, multi, plugins, s.Name)))],
+            PreScore = [.. At<IPreScorePlugin>("preScore").Union(score.OfType<IPreScorePlugin>())],
+            Score = [.. score.Select(plugin => new WeightedScore(plugin, weights[plugin.Name].First()))],
             Reserve = At<IReservePlugin>("reserve"),
             Permit = At<IPermitPlugin>("permit"),
             PreBind = At<IPreBindPlugin>("preBind"),
             Bind = bind,
             PostBind = At<IPostBindPlugin>("postBind"),
             PercentageOfNodesToScore = configuration.PercentageOfNodesToScore,
-            Hints = plugins.Select(p => p.Plugin).OfType<IEventHintPlugin>().ToDictionary(p => p.Name, p => p.Hints),
+            Hints = plugins.Values.Select(p => p.Plugin).OfType<IEventHintPlugin>().ToDictionary(p => p.Name, p => p.Hints),
         };
+
+        // Plugins that are enabled both here and everywhere run first, and those that are only enabled here run last.
+        IReadOnlyList<T> At<T>(string point)
+            where T : IPlugin
+        {
+            var set = SetAt(configuration, point);
+            var here = set.Enabled.Select(e => e.Name).ToList();
+            foreach (var (row, plugin) in here.Select(name => plugins[name]))
+            {
+                var belongs = plugin is T ? !row.HiddenAt.Contains(point) : row.IdleAt.Contains(point);
+                if (!belongs) throw new ConfigurationException($"plugin \"{row.Name}\" does not extend {TypeAt(point)} plugin");
+            }
+
+            var inherited = everywhere.Select(e => e.Name).Where(name => !set.Disables(name)).ToList();
+            return [.. here.Intersect(inherited).Union(inherited).Union(here).Select(name => plugins[name].Plugin).OfType<T>()];
+        }
     }
 
-    // The default plugins that are not disabled for all extension points, and those that are enabled for any.
-    private static IEnumerable<PluginRow> Chosen(IReadOnlyList<PluginRow> registry, ProfileConfiguration configuration, PluginSet multi)
+    /// <summary>An entry of the configuration takes the place of the default one, unless that is disabled.</summary>
+    private static List<EnabledPlugin> EnabledEverywhere(IReadOnlyList<PluginRow> registry, PluginSet multi)
     {
-        var named = configuration.Plugins.Values.SelectMany(s => s.Enabled).Select(e => e.Name).ToHashSet(StringComparer.Ordinal);
-        return registry.Where(row => named.Contains(row.Name) || (row.ByDefault && !multi.Disables(row.Name)));
+        var defaults = registry.Where(row => row.ByDefault && !multi.Disables(row.Name))
+            .Select(row => multi.Enabled.FirstOrDefault(e => e.Name == row.Name) ?? new EnabledPlugin(row.Name, row.Weight));
+        return [.. defaults.Union(multi.Enabled)];
     }
 
-    private static IReadOnlyList<T> Step<T>(ProfileConfiguration configuration, PluginSet multi,
-        IReadOnlyList<(PluginRow Row, IPlugin Plugin)> plugins, string point)
-        where T : IPlugin
+    private static PluginSet SetAt(ProfileConfiguration configuration, string point)
     {
         var set = configuration.Plugins.GetValueOrDefault(point, PluginSet.Empty);
-        var here = plugins.Where(p => p.Plugin is T).ToList();
-        bool Everywhere(PluginRow row) => (row.ByDefault && !multi.Disables(row.Name)) || multi.Enabled.Any(e => e.Name == row.Name);
-        var byDefault = here.Where(p => Everywhere(p.Row) && !set.Disables(p.Row.Name) && set.Enabled.All(e => e.Name != p.Row.Name));
-        var enabled = set.Enabled.Select(e => here.Find(p => p.Row.Name == e.Name)).Where(p => p.Plugin is not null);
-        return [.. byDefault.Concat(enabled).Select(p => (T)p.Plugin)];
+        return set.Enabled.CountBy(e => e.Name).FirstOrDefault(count => count.Value > 1).Key is { } twice
+            ? throw new ConfigurationException($"plugin \"{twice}\" already registered as \"{TypeAt(point)}\"")
+            : set;
     }
 
-    private static int WeightOf(ProfileConfiguration configuration, PluginSet multi,
-        IReadOnlyList<(PluginRow Row, IPlugin Plugin)> plugins, string name)
-    {
-        var here = configuration.Plugins.GetValueOrDefault("score", PluginSet.Empty).Enabled.FirstOrDefault(e => e.Name == name)?.Weight;
-        var everywhere = multi.Enabled.FirstOrDefault(e => e.Name == name)?.Weight;
-        return here ?? everywhere ?? plugins.First(p => p.Row.Name == name).Row.Weight;
-    }
+    private static string TypeAt(string point) => $"{char.ToUpperInvariant(point[0])}{point[1..]}Plugin";
+
+    /// <summary>No plugin has these extension points, because groups of pods are an alpha feature.</summary>
+    private interface IPlacementPlugin : IPlugin;
 }

@@ -20,6 +20,7 @@ internal static class QueueCauses
         ClusterEvent.NodeLabel => "NodeUpdateNodeLabel",
         ClusterEvent.NodeTaint => "NodeUpdateNodeTaint",
         ClusterEvent.NodeAnnotation => "NodeUpdateNodeAnnotation",
+        ClusterEvent.NodeDeclaredFeature => "NodeUpdateNodeDeclaredFeature",
         ClusterEvent.NodeCondition => "NodeUpdateNodeCondition",
         ClusterEvent.PodAssigned => "AssignedPodAdd",
         ClusterEvent.PodDeleted => "AssignedPodDelete",

@@ -98,7 +98,7 @@ public sealed class DeviceFailureTests : DeviceCluster
         PutPodAndClaim("p");
         Cluster.Silent = "pods";
         FailFirstBinding(isStored: true);
-        await EventAsync("releasing resourceclaim");
+        await EventAsync("deallocation of ResourceClaim completed");
         Assert.Equal(["node-1/card-0"], DevicesOf(Claim("p")));
         AssertSoundHistory();
     }

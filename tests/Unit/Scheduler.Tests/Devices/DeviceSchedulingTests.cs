@@ -53,7 +53,7 @@ public sealed class DeviceSchedulingTests : DeviceCluster
         await NodeOfAsync("shared");
         SetConsumers(DeviceClaims.MaxConsumers - 8);
         for (var i = 0; i < 9; i++) PutUser($"p{i}", "shared");
-        await EventAsync("has reached the limit of 256 consumers");
+        await EventAsync("0/3 nodes are available: resourceclaim in use.");
         await UntilAsync(() => Cluster.Placed() == 9);
         Assert.Equal(DeviceClaims.MaxConsumers, Claim("shared").Status!.ReservedFor!.Count);
         SetConsumers(1);

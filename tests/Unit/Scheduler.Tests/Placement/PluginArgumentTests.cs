@@ -10,7 +10,7 @@ public sealed class PluginArgumentTests
     [Theory]
     [InlineData("InterPodAffinity", "hardPodAffinityWeight: -1", "not in valid range")]
     [InlineData("InterPodAffinity", "hardPodAffinityWeight: 101", "not in valid range")]
-    [InlineData("PodTopologySpread", "defaultConstraints: [{maxSkew: 1}]", "defaultConstraints are not supported")]
+    [InlineData("PodTopologySpread", "defaultConstraints: [{maxSkew: 1}]", "defaultConstraints[0].topologyKey")]
     [InlineData("NodeResourcesFit", "scoringStrategy: {colour: blue}", "colour")]
     [InlineData("NodeResourcesFit", "scoringStrategy: {resources: [{name: cpu, colour: blue}]}", "colour")]
     [InlineData("NodeResourcesFit", "scoringStrategy: {resources: [{name: cpu, weight: 101}]}", "resource weight")]

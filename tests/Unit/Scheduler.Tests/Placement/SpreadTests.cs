@@ -1,14 +1,17 @@
+using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins.TopologySpread;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Informers;
 using static MiniKube.Scheduler.Tests.Placement.Place;
 
 namespace MiniKube.Scheduler.Tests.Placement;
 
 public sealed class SpreadTests
 {
-    private readonly PodTopologySpread _plugin = new();
+    private readonly PodTopologySpread _plugin = Plugin();
 
     [Fact]
     public void A_node_that_lacks_one_of_the_keys_is_in_no_domain() =>
@@ -75,13 +78,13 @@ public sealed class SpreadTests
 
     [Fact]
     public void Replicas_without_constraints_are_scored_by_their_node_and_zone() =>
-        Assert.Equal([60, 93, 100], Scores(new PodTopologySpread(spreadsUpTo: 3), Replica(),
+        Assert.Equal([60, 93, 100], Scores(_plugin, Replica(),
             Node("a", "1", pods: [Replica(), Replica(), Replica()]), Node("b", "1"), Node("c", "2", pods: Replica())));
 
     [Fact]
     public void Replicas_on_a_node_that_does_not_fit_count_for_its_zone()
     {
-        var (plugin, state, pod) = (new PodTopologySpread(spreadsUpTo: 3), new CycleState(), Make.Info(Replica()));
+        var (plugin, state, pod) = (_plugin, new CycleState(), Make.Info(Replica()));
         NodeInfo[] fitting = [Node("b", "1"), Node("c", "2")];
         plugin.PreScore(state, pod, fitting, new ClusterSnapshot([Node("a", "1", pods: [Replica(), Replica()]), .. fitting]));
         long[] scores = [.. fitting.Select(n => plugin.Score(state, pod, n))];
@@ -89,10 +92,23 @@ public sealed class SpreadTests
         Assert.Equal([66, 100], scores);
     }
 
+    [Fact]
+    public void Pods_behind_a_service_are_spread_without_a_controller() =>
+        Assert.Equal([66, 100], Scores(_plugin, App("db"), Node("a", "1", pods: App("db")), Node("b", "2")));
+
+    private static PodTopologySpread Plugin()
+    {
+        var sets = new ObjectCache<KeptSelector<ReplicaSet>>();
+        sets.Set(new(new() { Namespace = "default", Name = "web" }, Selecting("web")));
+        var services = new ObjectCache<KeptSelector<Service>>();
+        services.Set(new(new() { Namespace = "default", Name = "db" }, Selecting("db")));
+        return new PodTopologySpread(SpreadArguments.Default, new PodSelectors { ReplicaSets = sets, Services = services });
+    }
+
     private static Pod Replica()
     {
         var pod = App("web");
-        var owner = new OwnerReference { Kind = "ReplicaSet", Name = "web", Uid = "rs", Controller = true };
+        var owner = new OwnerReference { ApiVersion = "apps/v1", Kind = "ReplicaSet", Name = "web", Uid = "rs", Controller = true };
         return pod with { Metadata = pod.Metadata! with { OwnerReferences = [owner] } };
     }
 }

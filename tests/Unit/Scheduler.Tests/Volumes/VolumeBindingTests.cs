@@ -22,8 +22,7 @@ public sealed class VolumeBindingTests : IDisposable
     public async Task A_pod_waits_for_its_claim_and_for_nothing_else()
     {
         Assert.Null(await _world.ScheduleAsync(Make.Pod("p").Using("data")));
-        Assert.Equal("0/2 nodes are available: persistentvolumeclaim \"data\" not found. preemption: 0/2 nodes are available: "
-            + "2 Preemption is not helpful for scheduling.", LastMessage);
+        Assert.Equal("0/2 nodes are available: persistentvolumeclaim \"data\" not found. not found", LastMessage);
         Storage.Put(Make.Claim("other"));
         Assert.Equal(1, _world.Queue.Count(QueuePlace.Unschedulable));
         await PutAsync(Make.Claim("data"));
@@ -192,7 +191,7 @@ public sealed class VolumeBindingTests : IDisposable
         }
 
         await binding;
-        Assert.Equal("running VolumeBinding plugin: binding volumes: context deadline exceeded", LastMessage);
+        Assert.Equal("running PreBind plugin \"VolumeBinding\": binding volumes: context deadline exceeded", LastMessage);
         Assert.Empty(_world.Cache.Snapshot().Nodes.SelectMany(n => n.Pods));
     }
 
@@ -214,8 +213,8 @@ public sealed class VolumeBindingTests : IDisposable
     }
 
     [Theory]
-    [InlineData("elsewhere", "2 node(s) had volume node affinity conflict")]
-    [InlineData("gone", "2 node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)")]
+    [InlineData("elsewhere", "2 node(s) didn't match PersistentVolume's node affinity")]
+    [InlineData("gone", "persistentvolume \"pv\" not found")]
     [InlineData("lost", "persistentvolumeclaim \"data\" bound to non-existent persistentvolume \"pv\"")]
     [InlineData("deleted", "persistentvolumeclaim \"data\" is being deleted")]
     [InlineData("full", "2 node(s) did not have enough free storage")]

@@ -62,7 +62,8 @@ public sealed class VolumeReservationTests : IDisposable
         Storage.Put(Make.Volume("far", node: "b"));
         Storage.Bind(Make.Claim("bound"), "far");
         Assert.Null(await _world.ScheduleAsync(Make.Pod("p").Using("bound", "data", "other")));
-        Assert.Contains("1 node(s) didn't find available persistent volumes to bind, 1 node(s) had volume node affinity conflict",
+        Assert.Contains(
+            "1 node(s) didn't find available persistent volumes to bind, 1 node(s) didn't match PersistentVolume's node affinity",
             _world.Statuses[^1].Message, StringComparison.Ordinal);
     }
 

@@ -7,7 +7,8 @@ namespace MiniKube.ControlPlane.Scheduler.Devices.Allocation;
 /// <param name="position">Of the claim among those that are allocated together.</param>
 internal sealed class ClaimReader(ResourceClaim claim, int position, Func<string, DeviceClass?> classes, SelectorCache selectors)
 {
-    private const int MaxSubrequests = 8;
+    public const int MaxSubrequests = 8;
+
     private const int MaxQuotedLength = 100;
 
     private readonly string _title = $"claim {claim.Namespace}/{claim.Name}";

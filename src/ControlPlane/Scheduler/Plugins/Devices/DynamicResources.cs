@@ -14,7 +14,8 @@ internal sealed partial class DynamicResources(PluginContext context)
 {
     public const string PluginName = "DynamicResources";
     private static readonly PluginStatus NotYet = PluginStatus.Unresolvable("waiting for resource claims");
-    private static readonly PostFilterResult NothingToRelease = new(PluginStatus.Unschedulable(), null);
+    private static readonly PluginStatus Elsewhere = PluginStatus.Unresolvable("resourceclaim not available on the node");
+
     private readonly DeviceArguments _arguments = context.ArgumentsOf(PluginName, DeviceArguments.Default);
     private readonly DeviceCache _cache = context.Devices;
 
@@ -56,33 +57,52 @@ internal sealed partial class DynamicResources(PluginContext context)
         var devices = new PodDevices(pod, snapshot, AllocatorFor) { Extended = extended, CountDevices = CountDevices };
         state.Write(PluginName, devices);
         var problem = _cache.Problem ?? devices.Load(_cache) ?? FailedBinding(devices);
+        devices.IsRejected = problem is not null;
         return problem is null ? PreFilterResult.Continue : new PreFilterResult(PluginStatus.Unresolvable(problem));
     }
 
     public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node)
     {
         if (state.Read<PodDevices>(PluginName) is not { } devices) return PluginStatus.Success;
-        PluginStatus? unavailable = null;
+        if (devices.SearchOn(node).Allocator is { } allocator)
+        {
+            var outcome = allocator.Allocate(node.Node!, _cache.Claims.Allocated);
+            if (outcome.Verdict != AllocationVerdict.Allocated) return StatusOf(outcome, node.Name);
+            devices.Scores?[node.Name] = devices.ScoreOfAllocated + outcome.Score;
+        }
+
+        // A claim is only blamed where releasing it would help.
+        var status = PluginStatus.Success;
         foreach (var claim in devices.Allocated)
         {
             if (ClaimUse.IsAvailableOn(claim, node.Node!)) continue;
             devices.Blame(claim);
-            unavailable ??= PluginStatus.Unresolvable($"resourceclaim not available on the node: \"{claim.Name}\" is allocated elsewhere");
+            status = Elsewhere;
         }
 
-        if (unavailable is not null) return unavailable;
-        if (devices.SearchOn(node).Allocator is not { } allocator) return PluginStatus.Success;
-        var outcome = allocator.Allocate(node.Node!, _cache.Claims.Allocated);
-        if (outcome.Verdict == AllocationVerdict.Allocated && devices.Scores is { } scores) scores[node.Name] = outcome.Score;
-        return StatusOf(outcome, node.Name);
+        return status;
     }
 
     /// <summary>Releases one claim whose allocation is of no use to the pod, so that the next attempt can choose again.</summary>
     public ValueTask<PostFilterResult> PostFilterAsync(CycleState state, PodInfo pod, FilterDiagnosis diagnosis,
-        CancellationToken cancellationToken) => new(state.Read<PodDevices>(PluginName) is { Obstacle: { } claim } devices
-            ? new PostFilterResult(new PluginStatus(PluginCode.Success, [$"releasing resourceclaim \"{claim.Name}\"."]), null,
-                Writer.ReleaseAsync(claim, devices.Pod, cancellationToken))
-            : NothingToRelease);
+        CancellationToken cancellationToken)
+    {
+        var devices = state.Read<PodDevices>(PluginName);
+        if (devices?.Obstacle is { } claim)
+        {
+            var action = DeviceClaims.IsForExtendedResources(claim) ? "deletion" : "deallocation";
+            return Unschedulable($"{action} of ResourceClaim completed", Writer.ReleaseAsync(claim, devices.Pod, cancellationToken));
+        }
+
+        if (devices is { IsRejected: false }) return Unschedulable("still not schedulable");
+        if (devices is not null || state.SkippedFilters.Contains(PluginName)) return Unschedulable("no new claims to deallocate");
+
+        // An earlier PreFilter has rejected the pod. Kubernetes then ends the message with these words, and does not try to preempt.
+        return new(new PostFilterResult(PluginStatus.Error("not found"), null));
+
+        static ValueTask<PostFilterResult> Unschedulable(string reason, Task? writes = null) =>
+            new(new PostFilterResult(PluginStatus.Unschedulable(reason), null, writes));
+    }
 
     public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot) =>
         state.Read<PodDevices>(PluginName)?.Scores is null ? PluginStatus.Skip : PluginStatus.Success;
@@ -113,9 +133,9 @@ internal sealed partial class DynamicResources(PluginContext context)
     private static bool Uses(PodInfo pod, IKubeObject claim) => claim.Namespace == pod.Namespace
         && (claim.ControllerRef?.Uid == pod.Uid || pod.Spec.ResourceClaims?.Any(c => c.ResourceClaimName == claim.Name) == true);
 
+    /// <summary>Unlike Kubernetes, a rejection says which request cannot be met, and why.</summary>
     private static PluginStatus StatusOf(AllocationOutcome outcome, string node) => outcome.Verdict switch
     {
-        AllocationVerdict.Allocated => PluginStatus.Success,
         AllocationVerdict.Unsatisfiable => PluginStatus.Unresolvable($"cannot allocate all claims ({outcome.Reason})"),
         AllocationVerdict.TimedOut => PluginStatus.Error($"node {node}: timed out trying to allocate devices"),
         _ => PluginStatus.Error(outcome.Reason),

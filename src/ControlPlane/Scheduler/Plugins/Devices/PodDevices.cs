@@ -32,8 +32,14 @@ internal sealed class PodDevices(PodInfo pod, ClusterSnapshot snapshot, Func<IRe
     /// <summary>A claim that stands in the pod's way, and that PostFilter may release.</summary>
     public ResourceClaim? Obstacle { get; private set; }
 
+    /// <summary>Whether PreFilter has rejected the pod.</summary>
+    public bool IsRejected { get; set; }
+
     /// <summary>By node. Null unless a claim has a prioritized list.</summary>
     public ConcurrentDictionary<string, long>? Scores { get; private set; }
+
+    /// <summary>What the claims that are already allocated add to the score of a node on which others have to be.</summary>
+    public int ScoreOfAllocated { get; private set; }
 
     /// <summary>What Reserve holds.</summary>
     public List<PendingAllocation> Pending { get; } = [];
@@ -54,7 +60,9 @@ internal sealed class PodDevices(PodInfo pod, ClusterSnapshot snapshot, Func<IRe
             if (Add(claim, cache) is { } problem) return problem;
         }
 
-        if (Unallocated.SelectMany(Requests).Any(r => r.FirstAvailable is { Count: > 0 })) Scores = new(StringComparer.Ordinal);
+        ScoreOfAllocated = Allocated.Sum(ScoreOf);
+        if (ScoreOfAllocated > 0 || Unallocated.SelectMany(Requests).Any(r => r.FirstAvailable is { Count: > 0 }))
+            Scores = new(StringComparer.Ordinal);
 
         // Which requests such a claim has depends on the node, so each attempt makes its own.
         Obstacle = cache.Claims.ExtendedClaimsOf(pod.Uid)
@@ -85,6 +93,12 @@ internal sealed class PodDevices(PodInfo pod, ClusterSnapshot snapshot, Func<IRe
     private static IEnumerable<(string Request, string Class)> ClassesOf(DeviceRequest request) => request.Exactly is { } exact
         ? [(request.Name, exact.DeviceClassName)]
         : (request.FirstAvailable ?? []).Select(s => ($"{request.Name}/{s.Name}", s.DeviceClassName));
+
+    private static int ScoreOf(ResourceClaim claim) =>
+        (from request in Requests(claim)
+         from entry in (request.FirstAvailable ?? []).Index()
+         where claim.Status!.Allocation!.Devices?.Results?.Any(r => r.Request == $"{request.Name}/{entry.Item.Name}") == true
+         select ClaimReader.MaxSubrequests - entry.Index).Sum();
 
     private NodeClaims PartialSearchOn(NodeInfo node)
     {

@@ -12,92 +12,109 @@ internal sealed class AffinityCounts
     private readonly PodInfo _pod;
     private readonly NamespaceLabels _labelsOf;
     private readonly ClusterSnapshot _snapshot;
-    private readonly Dictionary<(string Key, string Value), int> _wanted = [];
-    private readonly Dictionary<(string Key, string Value), int> _avoided = [];
-    private readonly Dictionary<(string Key, string Value), int> _forbidden = [];
-    private readonly ConcurrentDictionary<(PodSet Pods, object What), int> _onNodes = [];
+    private readonly IReadOnlyList<AffinityTerm> _terms;
+    private readonly IReadOnlyList<AffinityTerm> _antiTerms;
+    private readonly Dictionary<(Rule Rule, string Key, string Value), int> _counts = [];
+    private readonly HashSet<string> _forbiddingKeys = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<PodInfo, (Rule Rule, string Key)[]> _ofPods = [];
+    private readonly int _allWanted;
 
     public AffinityCounts(PodInfo pod, ClusterSnapshot snapshot, NamespaceLabels labelsOf)
     {
         (_pod, _snapshot, _labelsOf) = (pod, snapshot, labelsOf);
-        Terms = AffinityTerm.Required(pod, pod.Spec);
-        AntiTerms = AffinityTerm.RequiredAnti(pod, pod.Spec);
-        foreach (var node in snapshot.NodesWithAffinity)
+        _terms = AffinityTerm.Required(pod, pod.Spec);
+        _antiTerms = AffinityTerm.RequiredAnti(pod, pod.Spec);
+        foreach (var node in HasTerms ? snapshot.Nodes : snapshot.NodesWithAffinity)
         {
-            foreach (var other in node.PodsWithAffinity) Add(_forbidden, node, Forbids(other));
-        }
-
-        if (Terms.Count == 0 && AntiTerms.Count == 0) return;
-        foreach (var node in snapshot.Nodes) Count(node);
-    }
-
-    public IReadOnlyList<AffinityTerm> Terms { get; }
-
-    public IReadOnlyList<AffinityTerm> AntiTerms { get; }
-
-    public bool IsIdle => Terms.Count == 0 && AntiTerms.Count == 0 && _forbidden.Count == 0;
-
-    /// <summary>
-    /// Whether the node's topology has a matching pod for each term. The first pod of a group that has affinity to itself fits everywhere.
-    /// </summary>
-    public bool HasWanted(NodeInfo node)
-    {
-        if (Terms.Count == 0) return true;
-        if (!Terms.All(t => node.Labels.ContainsKey(t.TopologyKey))) return false;
-        if (Terms.All(t => At(_wanted, node, t.TopologyKey) + Delta(node, _wanted, p => MeetsAll(p) ? 1 : 0) > 0)) return true;
-        return _wanted.Count == 0 && Terms.All(t => t.Matches(_pod, _labelsOf));
-    }
-
-    public bool HasAvoided(NodeInfo node) =>
-        AntiTerms.Any(t => At(_avoided, node, t.TopologyKey) + Delta(node, t, p => t.Matches(p, _labelsOf) ? 1 : 0) > 0);
-
-    public bool IsForbidden(NodeInfo node)
-    {
-        foreach (var (key, value) in node.Labels)
-        {
-            if (!_forbidden.TryGetValue((key, value), out var count)) continue;
-            if (count + Delta(node, key, p => Forbids(p).Count(t => t.TopologyKey == key)) > 0) return true;
-        }
-
-        return node.PodsWithAffinity.Count > 0 && IsForbiddenByNominated(node);
-    }
-
-    // Nominated pods are not in the snapshot, so their topology keys may not have been counted.
-    private bool IsForbiddenByNominated(NodeInfo node) =>
-        _snapshot.Get(node.Name) is { } known && !ReferenceEquals(known.PodsWithAffinity, node.PodsWithAffinity)
-        && node.PodsWithAffinity.Any(p => p.NodeName is null && Forbids(p).Any(t => node.Labels.ContainsKey(t.TopologyKey)));
-
-    private static int At(Dictionary<(string Key, string Value), int> counts, NodeInfo node, string key) =>
-        node.Labels.TryGetValue(key, out var value) ? counts.GetValueOrDefault((key, value)) : 0;
-
-    private void Count(NodeInfo node)
-    {
-        foreach (var pod in node.Pods)
-        {
-            if (Terms.Count > 0 && MeetsAll(pod)) Add(_wanted, node, Terms);
-            Add(_avoided, node, AntiTerms.Where(t => t.Matches(pod, _labelsOf)));
+            foreach (var (rule, key) in RelevantPods(node).SelectMany(MatchesOf))
+            {
+                if (!node.Labels.TryGetValue(key, out var value)) continue;
+                _counts[(rule, key, value)] = _counts.GetValueOrDefault((rule, key, value)) + 1;
+                if (rule == Rule.Wanted) _allWanted++;
+                if (rule == Rule.Forbidden) _forbiddingKeys.Add(key);
+            }
         }
     }
 
-    // Preemption tries nodes with other pods than the snapshot has. The difference counts in the node's own topology. A node can be tried
-    // many times.
-    private int Delta(NodeInfo node, object what, Func<PodInfo, int> count)
+    private enum Rule
     {
-        if (_snapshot.Get(node.Name) is not { } known || ReferenceEquals(known.Pods, node.Pods)) return 0;
-        return node.Pods.Sum(count) - _onNodes.GetOrAdd((known.Pods, what), _ => known.Pods.Sum(count));
+        /// <summary>The other pod matches all affinity terms of the pod.</summary>
+        Wanted,
+
+        /// <summary>The other pod matches an anti-affinity term of the pod.</summary>
+        Avoided,
+
+        /// <summary>An anti-affinity term of the other pod matches the pod.</summary>
+        Forbidden,
     }
 
-    private bool MeetsAll(PodInfo pod) => Terms.All(t => t.Matches(pod, _labelsOf));
+    public bool IsIdle => !HasTerms && _counts.Count == 0;
 
-    private IEnumerable<AffinityTerm> Forbids(PodInfo other) =>
-        other.HasAffinity ? AffinityTerm.RequiredAnti(other, other.Spec).Where(t => t.Matches(_pod, _labelsOf)) : [];
+    private bool HasTerms => _terms.Count > 0 || _antiTerms.Count > 0;
 
-    private static void Add(Dictionary<(string Key, string Value), int> counts, NodeInfo node, IEnumerable<AffinityTerm> terms)
+    /// <summary>Checks the three rules in turn. The node may have other pods than in the snapshot: preemption tries it without some,
+    /// and nominated pods are added.</summary>
+    public PluginStatus Check(NodeInfo node)
     {
-        foreach (var term in terms)
+        var changes = ChangesOn(node);
+        if (!HasWanted()) return InterPodAffinityPlugin.LacksAffinity;
+        if (_antiTerms.Any(term => Has(Rule.Avoided, term.TopologyKey))) return InterPodAffinityPlugin.HasAvoided;
+        var keys = changes is null ? _forbiddingKeys : _forbiddingKeys.Concat(changes.Keys.Select(change => change.Key));
+        return keys.Any(key => Has(Rule.Forbidden, key)) ? InterPodAffinityPlugin.IsForbidden : PluginStatus.Success;
+
+        bool Has(Rule rule, string key) => node.Labels.TryGetValue(key, out var value)
+            && _counts.GetValueOrDefault((rule, key, value)) + (changes?.GetValueOrDefault((rule, key)) ?? 0) > 0;
+
+        bool HasWanted()
         {
-            if (!node.Labels.TryGetValue(term.TopologyKey, out var value)) continue;
-            counts[(term.TopologyKey, value)] = counts.GetValueOrDefault((term.TopologyKey, value)) + 1;
+            if (_terms.All(term => Has(Rule.Wanted, term.TopologyKey))) return true;
+            if (!_terms.All(term => node.Labels.ContainsKey(term.TopologyKey))) return false;
+
+            // The first pod of a group that has affinity to itself fits everywhere.
+            var added = changes?.Where(change => change.Key.Rule == Rule.Wanted).Sum(change => change.Value) ?? 0;
+            return _allWanted + added == 0 && MeetsAllTerms(_pod);
         }
     }
+
+    private PodSet RelevantPods(NodeInfo node) => HasTerms ? node.Pods : node.PodsWithAffinity;
+
+    /// <summary>How the counts of the node's own topology differ from the snapshot. Null if it has the same pods.</summary>
+    private Dictionary<(Rule Rule, string Key), int>? ChangesOn(NodeInfo node)
+    {
+        if (_snapshot.Get(node.Name) is not { } known || ReferenceEquals(RelevantPods(known), RelevantPods(node))) return null;
+        var changes = new Dictionary<(Rule Rule, string Key), int>();
+        Add(node, 1);
+        Add(known, -1);
+        return changes;
+
+        // A node can be tried many times, so the matches of its pods are remembered.
+        void Add(NodeInfo version, int change)
+        {
+            foreach (var match in RelevantPods(version).SelectMany(pod => _ofPods.GetOrAdd(pod, MatchesOf)))
+            {
+                if (node.Labels.ContainsKey(match.Key)) changes[match] = changes.GetValueOrDefault(match) + change;
+            }
+        }
+    }
+
+    /// <summary>One entry for each term that matches.</summary>
+    private (Rule Rule, string Key)[] MatchesOf(PodInfo other)
+    {
+        List<(Rule, string)>? matches = null;
+        if (_terms.Count > 0 && MeetsAllTerms(other)) matches = [.. _terms.Select(term => (Rule.Wanted, term.TopologyKey))];
+        for (var i = 0; i < _antiTerms.Count; i++)
+        {
+            if (_antiTerms[i].Matches(other, _labelsOf)) (matches ??= []).Add((Rule.Avoided, _antiTerms[i].TopologyKey));
+        }
+
+        if (!other.HasAffinity) return matches?.ToArray() ?? [];
+        foreach (var term in AffinityTerm.RequiredAnti(other, other.Spec))
+        {
+            if (term.Matches(_pod, _labelsOf)) (matches ??= []).Add((Rule.Forbidden, term.TopologyKey));
+        }
+
+        return matches?.ToArray() ?? [];
+    }
+
+    private bool MeetsAllTerms(PodInfo pod) => _terms.All(term => term.Matches(pod, _labelsOf));
 }

@@ -13,6 +13,12 @@ public sealed class InterPodAffinityPlugin(NamespaceLabels labelsOf, AffinityArg
     public const string AffinityReason = "node(s) didn't match pod affinity rules";
     public const string AntiAffinityReason = "node(s) didn't match pod anti-affinity rules";
     public const string ExistingReason = "node(s) didn't satisfy existing pods anti-affinity rules";
+    internal static readonly PluginStatus LacksAffinity =
+        PluginStatus.Unresolvable(AffinityReason) with { Kind = RejectionKind.PodAffinity };
+
+    internal static readonly PluginStatus HasAvoided = PluginStatus.Unschedulable(AntiAffinityReason);
+    internal static readonly PluginStatus IsForbidden = PluginStatus.Unschedulable(ExistingReason);
+
     private const string ScoreNote = PluginName + "/score";
 
     public string Name => PluginName;
@@ -31,13 +37,8 @@ public sealed class InterPodAffinityPlugin(NamespaceLabels labelsOf, AffinityArg
         return PreFilterResult.Continue;
     }
 
-    public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node)
-    {
-        if (state.Read<AffinityCounts>(PluginName) is not { } counts) return PluginStatus.Success;
-        if (!counts.HasWanted(node)) return PluginStatus.Unresolvable(AffinityReason);
-        if (counts.HasAvoided(node)) return PluginStatus.Unschedulable(AntiAffinityReason);
-        return counts.IsForbidden(node) ? PluginStatus.Unschedulable(ExistingReason) : PluginStatus.Success;
-    }
+    public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node) =>
+        state.Read<AffinityCounts>(PluginName)?.Check(node) ?? PluginStatus.Success;
 
     public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot)
     {
@@ -62,12 +63,12 @@ public sealed class InterPodAffinityPlugin(NamespaceLabels labelsOf, AffinityArg
         return weights is null ? 0 : node.Labels.Sum(l => weights.GetValueOrDefault((l.Key, l.Value)));
     }
 
-    // Weights may be negative, so the whole range is scaled to 0 to 100.
+    // Weights may be negative, so the whole range is scaled to 0 to 100. Floating point rounds as it does in Kubernetes.
     public void Normalize(CycleState state, PodInfo pod, Span<long> scores)
     {
         var (least, most) = (long.MaxValue, long.MinValue);
         foreach (var score in scores) (least, most) = (Math.Min(least, score), Math.Max(most, score));
-        foreach (ref var score in scores) score = most > least ? (score - least) * Scores.Max / (most - least) : 0;
+        foreach (ref var score in scores) score = most > least ? (long)(Scores.Max * ((double)(score - least) / (most - least))) : 0;
     }
 
     private void Weigh(Dictionary<(string Key, string Value), long> weights, NodeInfo node, PodInfo pod, IReadOnlyList<AffinityTerm> own,

@@ -33,7 +33,9 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
 
         var best = CandidateChoice.Best(candidates);
         var evictions = context.Preemption.EvictAsync(best.Victims, pod, best.Node, cancellationToken);
-        var withdrawals = DisplaceAsync(pod, best.Node, cancellationToken);
+
+        // As in Kubernetes, other pods keep their nominations if all victims were already terminating.
+        var withdrawals = best.Victims.All(v => v.IsBeingDeleted) ? Task.CompletedTask : DisplaceAsync(pod, best.Node, cancellationToken);
         return new PostFilterResult(PluginStatus.Success, best.Node, Task.WhenAll(evictions, withdrawals));
     }
 

@@ -1,41 +1,25 @@
-using MiniKube.ControlPlane.Scheduler.Configuration;
+using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Rules;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins.TopologySpread;
 
 /// <summary>
 /// Spreads similar pods over topology domains. Constraints with DoNotSchedule filter nodes, those with ScheduleAnyway score them.
 /// </summary>
-/// <param name="spreadsUpTo">Pods without constraints are spread, too, if no more nodes than this are compared.</param>
-public sealed class PodTopologySpread(int spreadsUpTo = PodTopologySpread.UsualLimit)
+internal sealed class PodTopologySpread(SpreadArguments arguments, PodSelectors selectors)
     : IPreFilterPlugin, IFilterPlugin, IPreScorePlugin, IScorePlugin, IEventHintPlugin
 {
     public const string PluginName = "PodTopologySpread";
-
-    /// <summary>Unless <c>defaultingType</c> is set. With more nodes, spreading doubles the CPU time per pod.</summary>
-    public const int UsualLimit = 200;
 
     public const string Reason = "node(s) didn't match pod topology spread constraints";
     public const string MissingLabel = Reason + " (missing required label)";
     private const string ScoreNote = PluginName + "/score";
 
-    public string Name => PluginName;
+    private readonly PodSpec _defaults = new() { TopologySpreadConstraints = arguments.Defaults };
 
-    /// <exception cref="ConfigurationException">There are default constraints, which are not supported.</exception>
-    public static object ReadArguments(YamlObject arguments)
-    {
-        if (arguments.List("defaultConstraints").Any()) throw new ConfigurationException("defaultConstraints are not supported");
-        return arguments.Text("defaultingType") switch
-        {
-            null => UsualLimit,
-            "System" => int.MaxValue,
-            "List" => 0,
-            var other => throw new ConfigurationException(
-                $"defaultingType: Unsupported value: \"{other}\": supported values: \"List\", \"System\""),
-        };
-    }
+    public string Name => PluginName;
 
     public IReadOnlyList<EventHint> Hints { get; } =
     [
@@ -45,7 +29,7 @@ public sealed class PodTopologySpread(int spreadsUpTo = PodTopologySpread.UsualL
 
     public PreFilterResult PreFilter(CycleState state, PodInfo pod, ClusterSnapshot snapshot)
     {
-        var constraints = SpreadConstraint.Of(pod, pod.Spec, "DoNotSchedule");
+        var constraints = ConstraintsOf(pod, SpreadArguments.Hard);
         if (constraints.Count == 0) return PreFilterResult.Skip;
         state.Write(PluginName, new SpreadCounts(pod, constraints, snapshot));
         return PreFilterResult.Continue;
@@ -65,25 +49,15 @@ public sealed class PodTopologySpread(int spreadsUpTo = PodTopologySpread.UsualL
 
     public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot)
     {
-        var constraints = SpreadConstraint.Of(pod, pod.Spec, "ScheduleAnyway");
-        if (constraints.Count == 0) return SpreadByDefault(state, pod, nodes, snapshot);
-        state.Write(ScoreNote, new SpreadCounts(pod, constraints, snapshot));
+        var constraints = ConstraintsOf(pod, SpreadArguments.Soft);
+        if (constraints.Count == 0) return PluginStatus.Skip;
+        var requiresAllLabels = HasOwnConstraints(pod) || !arguments.IsSystem;
+        state.Write(ScoreNote, new SpreadScores(pod, constraints, requiresAllLabels, nodes, snapshot));
         return PluginStatus.Success;
     }
 
     /// <summary>The number of pods in the node's domains, weighted by the number of domains. Normalizing reverses the order.</summary>
-    public long Score(CycleState state, PodInfo pod, NodeInfo node)
-    {
-        if (state.Read<SpreadCounts>(ScoreNote) is not { } counts) return state.Read<DefaultSpread>(ScoreNote)?.Score(node) ?? 0;
-        double score = 0;
-        for (var i = 0; i < counts.Constraints.Count; i++)
-        {
-            if (!node.Labels.ContainsKey(counts.Constraints[i].Key)) return -1;
-            score += (counts.InDomainOf(node, i) * Math.Log(counts.Domains(i) + 2)) + (counts.Constraints[i].MaxSkew - 1);
-        }
-
-        return (long)Math.Round(score);
-    }
+    public long Score(CycleState state, PodInfo pod, NodeInfo node) => state.Read<SpreadScores>(ScoreNote)?.Of(node) ?? 0;
 
     // A node without the label is not in any domain and scores 0.
     public void Normalize(CycleState state, PodInfo pod, Span<long> scores)
@@ -97,12 +71,12 @@ public sealed class PodTopologySpread(int spreadsUpTo = PodTopologySpread.UsualL
         foreach (ref var score in scores) score = score < 0 ? 0 : most == 0 ? Scores.Max : Scores.Max * (most + least - score) / most;
     }
 
-    private PluginStatus SpreadByDefault(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot)
+    private static bool HasOwnConstraints(PodInfo pod) => pod.Spec.TopologySpreadConstraints is { Count: > 0 };
+
+    private IReadOnlyList<SpreadConstraint> ConstraintsOf(PodInfo pod, string whenUnsatisfiable)
     {
-        if (nodes.Count > spreadsUpTo || pod.Owner is null || pod.Spec.TopologySpreadConstraints is { Count: > 0 })
-            return PluginStatus.Skip;
-        // In a large cluster, counting the pods of all nodes would take too long.
-        state.Write(ScoreNote, new DefaultSpread(pod.Owner, snapshot.Nodes.Count > spreadsUpTo ? nodes : snapshot.Nodes));
-        return PluginStatus.Success;
+        if (HasOwnConstraints(pod)) return SpreadConstraint.Of(pod, pod.Spec, whenUnsatisfiable);
+        var defaults = SpreadConstraint.Of(pod, _defaults, whenUnsatisfiable);
+        return defaults.Count > 0 && selectors.PeersOf(pod) is { } peers ? [.. defaults.Select(c => c with { Selector = peers })] : [];
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins.TopologySpread;
@@ -10,68 +11,75 @@ internal sealed class SpreadCounts
     private readonly PodInfo _pod;
     private readonly ClusterSnapshot _snapshot;
     private readonly Dictionary<string, int>[] _domains;
+    private readonly KeyValuePair<string, int>[][] _emptiest;
     private readonly ConcurrentDictionary<(PodSet Pods, int Constraint), int> _onNodes = [];
 
     public SpreadCounts(PodInfo pod, IReadOnlyList<SpreadConstraint> constraints, ClusterSnapshot snapshot)
     {
         (_pod, Constraints, _snapshot) = (pod, constraints, snapshot);
-        _domains = [.. constraints.Select(_ => new Dictionary<string, int>(StringComparer.Ordinal))];
-        foreach (var node in snapshot.Nodes.Where(n => constraints.All(c => n.Labels.ContainsKey(c.Key)))) Count(node);
+        _domains = [.. constraints.Select(Count)];
+        _emptiest = [.. _domains.Select(domains => domains.OrderBy(d => d.Value).Take(2).ToArray())];
     }
 
     public IReadOnlyList<SpreadConstraint> Constraints { get; }
 
-    /// <summary>The number of pods in the node's domain, including changes that preemption tries.</summary>
-    public int InDomainOf(NodeInfo node, int index)
-    {
-        var value = node.Labels.GetValueOrDefault(Constraints[index].Key, "");
-        return _domains[index].GetValueOrDefault(value) + Delta(node, index);
-    }
+    /// <summary>In Kubernetes, an empty selector matches the pod itself but counts none of the scheduled pods.</summary>
+    public static bool CountsNothing(SpreadConstraint constraint) =>
+        constraint.Selector is not ({ MatchLabels.Count: > 0 } or { MatchExpressions.Count: > 0 });
 
-    public int Domains(int index) => _domains[index].Count;
+    /// <summary>Whether the policies of the constraint let the node's pods count.</summary>
+    public static bool IsEligible(SpreadConstraint constraint, PodInfo pod, NodeInfo node)
+    {
+        if (constraint.HonorAffinity && !pod.Spec.Selects(node.Node!)) return false;
+        return !constraint.HonorTaints || pod.Spec.Tolerations.FirstUntolerated(node.Taints, Taints.NoSchedule, Taints.NoExecute) is null;
+    }
 
     /// <summary>Whether the constraint still holds with one more pod in the node's domain.</summary>
     public bool Keeps(NodeInfo node, int index)
     {
         var constraint = Constraints[index];
-        var self = constraint.Counts(_pod, _pod.Metadata?.Namespace ?? "") ? 1 : 0;
-        var here = InDomainOf(node, index);
-        return here + self - Least(node, index, here) <= constraint.MaxSkew;
+        var domain = node.Labels[constraint.Key];
+        var self = constraint.Counts(_pod, _pod.Namespace) ? 1 : 0;
+        var here = _domains[index].GetValueOrDefault(domain) + Delta(node, index);
+        return here + self - Least(index, domain, here) <= constraint.MaxSkew;
     }
 
-    private int Least(NodeInfo node, int index, int here)
+    private int Least(int index, string own, int here)
     {
-        var domains = _domains[index];
-        if (domains.Count < Constraints[index].MinDomains) return 0;
-        var own = node.Labels.GetValueOrDefault(Constraints[index].Key, "");
-        return domains.Count == 0 ? 0 : domains.Min(d => d.Key == own ? here : d.Value);
-    }
-
-    private void Count(NodeInfo node)
-    {
-        for (var i = 0; i < Constraints.Count; i++)
+        if (_domains[index].Count < Math.Max(1, Constraints[index].MinDomains)) return 0;
+        var least = _domains[index].ContainsKey(own) ? here : int.MaxValue;
+        foreach (var (domain, count) in _emptiest[index])
         {
-            var constraint = Constraints[i];
-            if (!Usable(constraint, node)) continue;
-            var value = node.Labels[constraint.Key];
-            _domains[i][value] = _domains[i].GetValueOrDefault(value) + Matching(node, constraint);
+            if (domain != own) least = Math.Min(least, count);
         }
+
+        return least;
     }
 
-    private bool Usable(SpreadConstraint constraint, NodeInfo node)
+    private Dictionary<string, int> Count(SpreadConstraint constraint)
     {
-        if (constraint.HonorAffinity && !_pod.Spec.Selects(node.Node!)) return false;
-        return !constraint.HonorTaints
-            || _pod.Spec.Tolerations.FirstUntolerated(node.Taints, Taints.NoSchedule, Taints.NoExecute) is null;
+        var domains = new Dictionary<string, int>(StringComparer.Ordinal);
+        foreach (var node in _snapshot.Nodes.Where(node => Counts(node, constraint)))
+        {
+            var value = node.Labels[constraint.Key];
+            domains[value] = domains.GetValueOrDefault(value) + (CountsNothing(constraint) ? 0 : Matching(node, constraint));
+        }
+
+        return domains;
     }
 
+    private bool Counts(NodeInfo node, SpreadConstraint constraint) =>
+        Constraints.All(c => node.Labels.ContainsKey(c.Key)) && IsEligible(constraint, _pod, node);
+
+    /// <summary>The change from nominated pods, and from the victims that preemption tries. Unlike Kubernetes, a victim that is already
+    /// being deleted is not subtracted, because it was never counted.</summary>
     private int Delta(NodeInfo node, int index)
     {
-        var known = _snapshot.Get(node.Name);
-        if (known is null || ReferenceEquals(known.Pods, node.Pods)) return 0;
-        return Matching(node, Constraints[index]) - _onNodes.GetOrAdd((known.Pods, index), _ => Matching(known, Constraints[index]));
+        var constraint = Constraints[index];
+        if (_snapshot.Get(node.Name) is not { } known || ReferenceEquals(known.Pods, node.Pods)) return 0;
+        if (!Counts(node, constraint)) return 0;
+        return Matching(node, constraint) - _onNodes.GetOrAdd((known.Pods, index), _ => Matching(known, constraint));
     }
 
-    private int Matching(NodeInfo node, SpreadConstraint constraint) =>
-        node.Pods.Count(p => constraint.Counts(p, _pod.Metadata?.Namespace ?? ""));
+    private int Matching(NodeInfo node, SpreadConstraint constraint) => node.Pods.Count(p => constraint.Counts(p, _pod.Namespace));
 }

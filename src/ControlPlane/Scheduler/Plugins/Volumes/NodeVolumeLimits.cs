@@ -12,67 +12,67 @@ public sealed class NodeVolumeLimits(StorageObjects storage) : IPreFilterPlugin,
 {
     public const string PluginName = "NodeVolumeLimits";
     public const string Reason = "node(s) exceed max volume count";
-    public const string NoDriver = "node(s) did not have the CSI driver of a volume";
 
     public string Name => PluginName;
 
     public IReadOnlyList<EventHint> Hints { get; } =
     [
-        new(ClusterEvent.PodDeleted, (_, change) => change.Pod?.Claims.Count > 0),
+        new(ClusterEvent.PodDeleted, (_, change) => change.Pod?.HasStorage == true),
         new(ClusterEvent.Claim, (pod, change) => change.Storage is PersistentVolumeClaim claim && pod.Uses(claim)),
         new(ClusterEvent.CsiNode | ClusterEvent.CsiDriver | ClusterEvent.VolumeAttachment | ClusterEvent.NodeAdd),
     ];
 
     public PreFilterResult PreFilter(CycleState state, PodInfo pod, ClusterSnapshot snapshot)
     {
-        if (pod.Claims.Count == 0) return PreFilterResult.Skip;
+        if (!pod.HasStorage) return PreFilterResult.Skip;
         var volumes = VolumesOf(pod, snapshot.Storage).ToHashSet();
-        if (volumes.Count == 0) return PreFilterResult.Skip;
-        state.Write(PluginName, new Wanted(volumes, snapshot.Storage));
+        var missing = pod.Claims.FirstOrDefault(claim => snapshot.Storage.Claims.Get($"{pod.Namespace}/{claim.Name}") is null);
+        if (volumes.Count == 0 && missing is null) return PreFilterResult.Skip;
+        state.Write(PluginName, new Wanted(volumes, missing, snapshot.Storage));
         return PreFilterResult.Continue;
     }
 
     public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node)
     {
-        if (state.Read<Wanted>(PluginName) is not var (wanted, snapshot)) return PluginStatus.Success;
+        if (state.Read<Wanted>(PluginName) is not var (wanted, missing, snapshot)) return PluginStatus.Success;
+        if (missing is not null)
+            return PluginStatus.Unresolvable($"looking up PVC {pod.Namespace}/{missing.Name}: {PodClaims.NotFound(missing)}");
         var drivers = storage.Nodes.Get(node.Name)?.Spec?.Drivers ?? [];
-        if (wanted.Any(v => drivers.All(d => d.Name != v.Driver) && IsNeeded(v.Driver))) return PluginStatus.Unresolvable(NoDriver);
+        if (wanted.FirstOrDefault(v => drivers.All(d => d.Name != v.Driver) && IsNeeded(v.Driver)) is { } orphan)
+            return PluginStatus.Unschedulable($"{orphan.Driver} CSI driver is not installed on the node");
         var limits = drivers.Where(d => d.Allocatable?.Count is not null && wanted.Any(v => v.Driver == d.Name)).ToList();
         if (limits.Count == 0) return PluginStatus.Success;
-        var attached = node.PodsWithClaims.SelectMany(p => VolumesOf(p, snapshot)).Concat(AttachedTo(node.Name, snapshot)).ToHashSet();
-        return limits.TrueForAll(d => Fits(d, wanted, attached)) ? PluginStatus.Success : PluginStatus.Unschedulable(Reason);
-    }
+        var used = node.PodsWithClaims.SelectMany(p => VolumesOf(p, snapshot)).ToHashSet();
+        var attached = used.Union(AttachedTo(node.Name, snapshot)).ToList();
+        return limits.TrueForAll(Fits) ? PluginStatus.Success : PluginStatus.Unschedulable(Reason);
 
-    private static bool Fits(CSINodeDriver driver, HashSet<CsiVolume> wanted, HashSet<CsiVolume> attached)
-    {
-        var added = wanted.Count(v => v.Driver == driver.Name && !attached.Contains(v));
-        return added == 0 || attached.Count(v => v.Driver == driver.Name) + added <= driver.Allocatable!.Count;
+        // As in Kubernetes, a volume that is still attached but that no pod uses counts twice if the pod wants it.
+        bool Fits(CSINodeDriver driver)
+        {
+            var added = wanted.Count(v => v.Driver == driver.Name && !used.Contains(v));
+            return added == 0 || attached.Count(v => v.Driver == driver.Name) + added <= driver.Allocatable!.Count;
+        }
     }
 
     private bool IsNeeded(string driver) => storage.Drivers.Get(driver)?.Spec?.PreventPodSchedulingIfMissing == true;
 
-    private IEnumerable<CsiVolume> AttachedTo(string node, StorageSnapshot snapshot) => storage.Attachments
-        .ByIndex(StorageObjects.ByNode, node)
-        .Select(a => a.Spec?.Source?.PersistentVolumeName)
-        .Select(name => name is null ? null : Of(snapshot.Volumes.Get(name)))
-        .OfType<CsiVolume>();
+    private IEnumerable<CsiVolume> AttachedTo(string node, StorageSnapshot snapshot) =>
+        from attachment in storage.Attachments.ByIndex(StorageObjects.ByNode, node)
+        let csi = snapshot.Volumes.Get(attachment.Spec?.Source?.PersistentVolumeName ?? "")?.Spec?.Csi
+        where csi is not null
+        select new CsiVolume(attachment.Spec!.Attacher, csi.VolumeHandle);
 
-    private IEnumerable<CsiVolume> VolumesOf(PodInfo pod, StorageSnapshot snapshot) =>
-        PodClaims.Existing(snapshot, pod).Select(c => Of(c, snapshot)).OfType<CsiVolume>();
+    private static IEnumerable<CsiVolume> VolumesOf(PodInfo pod, StorageSnapshot snapshot) =>
+        PodClaims.Existing(snapshot, pod).Select(c => Of(c, snapshot)).Concat(pod.Disks.Select(CsiMigration.Of)).OfType<CsiVolume>();
 
     // A claim without a volume counts for the driver that will create one.
-    private CsiVolume? Of(PersistentVolumeClaim claim, StorageSnapshot snapshot)
+    private static CsiVolume? Of(PersistentVolumeClaim claim, StorageSnapshot snapshot)
     {
-        if (!string.IsNullOrEmpty(claim.Spec?.VolumeName)) return Of(snapshot.Volumes.Get(claim.Spec.VolumeName));
-        return snapshot.Classes.Get(claim.StorageClass)?.Provisioner is { } driver && storage.Drivers.Get(driver) is not null
-            ? new CsiVolume(driver, claim.Key)
+        if (snapshot.Volumes.Get(claim.Spec?.VolumeName ?? "") is { } volume) return CsiMigration.Of(volume);
+        return snapshot.Classes.Get(claim.StorageClass) is { } storageClass
+            ? new CsiVolume(CsiMigration.DriverOf(storageClass.Provisioner), claim.Key)
             : null;
     }
 
-    private static CsiVolume? Of(PersistentVolume? volume) =>
-        volume?.Spec?.Csi is { } csi ? new CsiVolume(csi.Driver, csi.VolumeHandle) : null;
-
-    private sealed record CsiVolume(string Driver, string Handle);
-
-    private sealed record Wanted(HashSet<CsiVolume> Volumes, StorageSnapshot Snapshot);
+    private sealed record Wanted(HashSet<CsiVolume> Volumes, PodClaim? Missing, StorageSnapshot Snapshot);
 }

@@ -26,12 +26,14 @@ internal static class PodClaims
     public static IEnumerable<PersistentVolumeClaim> Existing(StorageSnapshot storage, PodInfo pod) =>
         pod.Claims.Select(c => storage.Claims.Get($"{pod.Namespace}/{c.Name}")).OfType<PersistentVolumeClaim>();
 
+    public static string NotFound(PodClaim claim) => $"persistentvolumeclaim \"{claim.Name}\" not found";
+
     private static string? Problem(PersistentVolumeClaim? claim, PodClaim wanted, PodInfo pod)
     {
         if (claim is null)
             return wanted.IsEphemeral
                 ? $"waiting for ephemeral volume controller to create the persistentvolumeclaim \"{wanted.Name}\""
-                : $"persistentvolumeclaim \"{wanted.Name}\" not found";
+                : NotFound(wanted);
         if (claim.Status?.Phase == "Lost")
             return $"persistentvolumeclaim \"{claim.Name}\" bound to non-existent persistentvolume \"{claim.Spec?.VolumeName}\"";
         if (claim.IsBeingDeleted) return $"persistentvolumeclaim \"{claim.Name}\" is being deleted";

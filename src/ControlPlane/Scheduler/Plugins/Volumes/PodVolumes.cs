@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Storage;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
@@ -20,7 +21,7 @@ internal sealed record VolumePlan(Node Node, IReadOnlyList<PersistentVolume> Res
 /// <summary>The claims of a pod during one scheduling cycle, and which nodes can have their volumes.</summary>
 internal sealed class PodVolumes
 {
-    private const string NotReachable = "node(s) had volume node affinity conflict";
+    private const string NotReachable = "node(s) didn't match PersistentVolume's node affinity";
     private const string NoneAvailable = "node(s) didn't find available persistent volumes to bind";
     private const string NotEnoughStorage = "node(s) did not have enough free storage";
     private const string NoSuchVolume = "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)";
@@ -28,7 +29,7 @@ internal sealed class PodVolumes
     private readonly StorageObjects _storage;
     private readonly IReadOnlyList<PersistentVolume?> _bound;
 
-    // The smallest claims choose first. The volumes that fit each claim are found once for all nodes.
+    // Claims that already have a node come first, and then the smallest. The volumes that fit each claim are found once for all nodes.
     private readonly IReadOnlyList<(PersistentVolumeClaim Claim, IReadOnlyList<PersistentVolume> Volumes)> _unbound;
 
     /// <param name="unbound">Claims whose class waits for the first consumer.</param>
@@ -38,46 +39,65 @@ internal sealed class PodVolumes
         (_storage, Snapshot) = (storage, snapshot);
         _bound = [.. bound.Select(c => snapshot.Storage.Volumes.Get(c.Spec!.VolumeName!))];
         var volumes = unbound.Count == 0 ? [] : snapshot.Storage.Volumes.List().ToList();
-        _unbound = [.. unbound.OrderBy(c => c.RequestedStorage).Select(c => (c, Candidates(c, volumes)))];
+        _unbound = [.. unbound.OrderBy(c => SelectedNodeOf(c) is null ? c.RequestedStorage : Quantity.Zero)
+            .Select(c => (c, Candidates(c, volumes)))];
     }
 
     public ClusterSnapshot Snapshot { get; }
 
-    /// <summary>The reasons why the node cannot have the volumes. Empty if it can.</summary>
-    public IReadOnlyList<string> Check(Node node) => Choose(node, []);
+    /// <summary>Whether the node can have the volumes.</summary>
+    public PluginStatus Check(Node node) => Choose(node, []);
 
-    /// <summary>The plan for a node, or the reasons why there is none. It copies claims, so call it only for the chosen node.</summary>
-    public (VolumePlan? Plan, IReadOnlyList<string> Reasons) PlanFor(Node node)
+    /// <summary>The plan for a node, or the reason why there is none. It copies claims, so call it only for the chosen node.</summary>
+    public (VolumePlan? Plan, PluginStatus Status) PlanFor(Node node)
     {
         var chosen = new Dictionary<string, PersistentVolumeClaim>(StringComparer.Ordinal);
-        if (Choose(node, chosen) is { Count: > 0 } reasons) return (null, reasons);
+        if (Choose(node, chosen) is { IsSuccess: false } rejection) return (null, rejection);
         var reserved = chosen.Select(c => Reserve(Snapshot.Storage.Volumes.Get(c.Key)!, c.Value));
         var provisioned = _unbound.Select(u => u.Claim).ExceptBy(chosen.Values.Select(c => c.Name), c => c.Name, StringComparer.Ordinal);
-        return (new VolumePlan(node, [.. reserved], [.. provisioned.Select(c => SelectNode(c, node))]), []);
+        return (new VolumePlan(node, [.. reserved], [.. provisioned.Select(c => SelectNode(c, node))]), PluginStatus.Success);
     }
 
     /// <param name="chosen">Receives the claims that get an existing volume, by the name of the volume.</param>
-    private IReadOnlyList<string> Choose(Node node, Dictionary<string, PersistentVolumeClaim> chosen)
+    private PluginStatus Choose(Node node, Dictionary<string, PersistentVolumeClaim> chosen)
     {
-        if (_bound.Contains(null)) return [NoSuchVolume];
-        string? problem = null;
-        foreach (var (claim, volumes) in _unbound)
+        var ofUnbound = WhyNotBound(node, chosen);
+        string[] reasons = ofUnbound is null ? [] : [ofUnbound];
+        var drivers = _storage.Nodes.Get(node.Name);
+        foreach (var volume in _bound)
         {
-            if (claim.Annotations.TryGetValue(VolumeAnnotations.SelectedNode, out var selected))
-                problem = selected == node.Name ? WhyNotProvisioned(claim, node) : NoneAvailable;
-            else if (volumes.FirstOrDefault(v => !chosen.ContainsKey(v.Name) && v.IsReachableFrom(node)) is { } found)
-                chosen[found.Name] = claim;
-            else problem = WhyNotProvisioned(claim, node);
-            if (problem is not null) break;
+            if (volume is null) return PluginStatus.Unresolvable([.. reasons, NoSuchVolume]);
+            if (!CsiMigration.IsReachable(volume, node, drivers))
+                return PluginStatus.Unresolvable([NotReachable, .. reasons]) with { Kind = RejectionKind.VolumeAffinity };
         }
 
-        if (_bound.All(v => v!.IsReachableFrom(node))) return problem is null ? [] : [problem];
-        return problem is null ? [NotReachable] : [NotReachable, problem];
+        return ofUnbound is null ? PluginStatus.Success : PluginStatus.Unresolvable(reasons);
     }
 
-    private static IReadOnlyList<PersistentVolume> Candidates(PersistentVolumeClaim claim, IEnumerable<PersistentVolume> volumes) =>
-        [.. VolumeMatch.Candidates(claim,
-            [.. volumes.Where(v => v.Spec?.ClaimRef is null || (v.IsReservedFor(claim) && !v.IsProvisionedFor(claim)))])];
+    private string? WhyNotBound(Node node, Dictionary<string, PersistentVolumeClaim> chosen)
+    {
+        if (_unbound.Any(u => SelectedNodeOf(u.Claim) is { } selected && selected != node.Name)) return NoneAvailable;
+        foreach (var (claim, volumes) in _unbound)
+        {
+            if (volumes.FirstOrDefault(v => !chosen.ContainsKey(v.Name) && v.IsReachableFrom(node)) is { } found)
+                chosen[found.Name] = claim;
+            else if (WhyNotProvisioned(claim, node) is { } problem) return problem;
+        }
+
+        return null;
+    }
+
+    private static string? SelectedNodeOf(PersistentVolumeClaim claim) =>
+        claim.Annotations.GetValueOrDefault(VolumeAnnotations.SelectedNode);
+
+    /// <summary>The smallest first, whatever their access modes.</summary>
+    private static IReadOnlyList<PersistentVolume> Candidates(PersistentVolumeClaim claim, IEnumerable<PersistentVolume> volumes)
+    {
+        if (SelectedNodeOf(claim) is not null) return [];
+        var usable = volumes.Where(v => v.StorageClass == claim.StorageClass)
+            .Where(v => v.Spec?.ClaimRef is null || (v.IsReservedFor(claim) && !v.IsProvisionedFor(claim)));
+        return [.. VolumeMatch.Candidates(claim, [.. usable]).OrderBy(v => v.StorageCapacity)];
+    }
 
     private static PersistentVolume Reserve(PersistentVolume volume, PersistentVolumeClaim claim) => volume with
     {

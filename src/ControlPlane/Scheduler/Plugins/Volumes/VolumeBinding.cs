@@ -51,7 +51,7 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
     public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node)
     {
         if (state.Read<PodVolumes>(PluginName) is not { } volumes || node.Node is null) return PluginStatus.Success;
-        return volumes.Check(node.Node) is { Count: > 0 } reasons ? PluginStatus.Unresolvable([.. reasons]) : PluginStatus.Success;
+        return volumes.Check(node.Node);
     }
 
     /// <summary>Other pods do not get the volumes from now on, although nothing is written yet.</summary>
@@ -59,8 +59,8 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
     {
         if (state.Read<PodVolumes>(PluginName) is not { } volumes || volumes.Snapshot.Get(node)?.Node is not { } found)
             return PluginStatus.Success;
-        var (plan, reasons) = volumes.PlanFor(found);
-        if (plan is null) return PluginStatus.Unresolvable([.. reasons]);
+        var (plan, status) = volumes.PlanFor(found);
+        if (plan is null) return status;
         state.Write(PlanNote, plan);
         _storage.Cache.Update(s => s with { Volumes = s.Volumes.Assume(plan.Reserved), Claims = s.Claims.Assume(plan.Provisioned) });
         return PluginStatus.Success;
@@ -116,12 +116,11 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
     [
         new(ClusterEvent.Claim, (pod, change) => change.Storage is PersistentVolumeClaim claim && pod.Uses(claim)),
         new(ClusterEvent.Volume, (pod, change) => change.Storage is PersistentVolume volume && MayUse(storage, pod, volume)),
-        new(ClusterEvent.StorageClass, (pod, change) => change.Storage is StorageClass changed && HasClass(storage, pod, changed.Name)),
         new(ClusterEvent.StorageCapacity,
             (pod, change) => change.Storage is CSIStorageCapacity changed && HasClass(storage, pod, changed.StorageClassName)),
         // A pod that was not bound releases the volumes that were assumed for it.
         new(ClusterEvent.PodDeleted, (_, change) => change.Pod is { NodeName: null, Claims.Count: > 0 }),
-        new(ClusterEvent.CsiDriver | ClusterEvent.NodeAdd | ClusterEvent.NodeLabel),
+        new(ClusterEvent.StorageClass | ClusterEvent.CsiDriver | ClusterEvent.CsiNode | ClusterEvent.NodeAdd | ClusterEvent.NodeLabel),
     ];
 
     private static bool HasClass(StorageObjects storage, PodInfo pod, string name) =>

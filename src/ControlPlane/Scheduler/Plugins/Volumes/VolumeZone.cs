@@ -13,13 +13,15 @@ public sealed class VolumeZone(StorageObjects storage) : IPreFilterPlugin, IFilt
     public const string Reason = "node(s) had no available volume zone";
 
     // A volume that is copied to several zones names all of them in one label.
-    private const string Separator = "__";
+    internal const string Separator = "__";
 
-    // Each label with the name that it had before.
-    private static readonly (string Label, string Old)[] Topology =
+    // Each label with the one that a node may have instead.
+    private static readonly (string Label, string Successor)[] Topology =
     [
-        (WellKnownLabels.Zone, "failure-domain.beta.kubernetes.io/zone"),
-        (WellKnownLabels.Region, "failure-domain.beta.kubernetes.io/region"),
+        (NodeInfo.OldZoneLabel, WellKnownLabels.Zone),
+        (NodeInfo.OldRegionLabel, WellKnownLabels.Region),
+        (WellKnownLabels.Zone, WellKnownLabels.Zone),
+        (WellKnownLabels.Region, WellKnownLabels.Region),
     ];
 
     public string Name => PluginName;
@@ -29,21 +31,24 @@ public sealed class VolumeZone(StorageObjects storage) : IPreFilterPlugin, IFilt
         new(ClusterEvent.Claim, (pod, change) => change.Storage is PersistentVolumeClaim claim && pod.Uses(claim)),
         new(ClusterEvent.Volume,
             (pod, change) => PodClaims.Existing(storage.Cache.Latest, pod).Any(c => c.Spec?.VolumeName == change.Storage?.Metadata?.Name)),
-        new(ClusterEvent.NodeAdd | ClusterEvent.NodeLabel),
+        new(ClusterEvent.StorageClass | ClusterEvent.NodeAdd | ClusterEvent.NodeLabel),
     ];
 
     public PreFilterResult PreFilter(CycleState state, PodInfo pod, ClusterSnapshot snapshot)
     {
         if (pod.Claims.Count == 0) return PreFilterResult.Skip;
-        var places = PodClaims.Existing(snapshot.Storage, pod)
-            .Where(c => !string.IsNullOrEmpty(c.Spec?.VolumeName))
-            .Select(c => snapshot.Storage.Volumes.Get(c.Spec!.VolumeName!))
-            .OfType<PersistentVolume>()
-            .SelectMany(v => Topology.Select(t => (Topology: t, Values: Value(v.Labels, t))))
-            .Where(p => p.Values is not null)
-            .Select(p => new Place(p.Topology, p.Values!.Split(Separator)))
-            .ToArray();
-        if (places.Length == 0) return PreFilterResult.Skip;
+        List<Place> places = [];
+        foreach (var used in pod.Claims.Where(c => !c.IsEphemeral))
+        {
+            var (volume, problem) = VolumeOf(pod, used, snapshot.Storage);
+            if (problem is not null) return new PreFilterResult(PluginStatus.Unresolvable(problem));
+            if (volume is null) continue;
+            places.AddRange(Topology
+                .Select(t => new Place(t.Label, t.Successor, volume.Labels.GetValueOrDefault(t.Label, "").Split(Separator)))
+                .Where(place => !place.Values.Contains("")));
+        }
+
+        if (places.Count == 0) return PreFilterResult.Skip;
         state.Write(PluginName, places);
         return PreFilterResult.Continue;
     }
@@ -51,15 +56,26 @@ public sealed class VolumeZone(StorageObjects storage) : IPreFilterPlugin, IFilt
     // A cluster whose nodes do not name their zone has none.
     public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node)
     {
-        if (state.Read<Place[]>(PluginName) is not { } places || Array.TrueForAll(Topology, t => Value(node.Labels, t) is null))
+        if (state.Read<List<Place>>(PluginName) is not { } places || !Array.Exists(Topology, t => node.Labels.ContainsKey(t.Label)))
             return PluginStatus.Success;
-        return Array.TrueForAll(places, p => p.Values.Contains(Value(node.Labels, p.Topology)))
-            ? PluginStatus.Success
-            : PluginStatus.Unresolvable(Reason);
+        return places.TrueForAll(place => place.Includes(node)) ? PluginStatus.Success : PluginStatus.Unresolvable(Reason);
     }
 
-    private static string? Value(IReadOnlyDictionary<string, string> labels, (string Label, string Old) topology) =>
-        labels.GetValueOrDefault(topology.Label) ?? labels.GetValueOrDefault(topology.Old);
+    /// <summary>Neither a volume nor a problem if the claim waits for its first consumer.</summary>
+    private static (PersistentVolume? Volume, string? Problem) VolumeOf(PodInfo pod, PodClaim used, StorageSnapshot storage)
+    {
+        if (storage.Claims.Get($"{pod.Namespace}/{used.Name}") is not { } claim) return (null, PodClaims.NotFound(used));
+        if (claim.Spec?.VolumeName is { Length: > 0 } name)
+            return storage.Volumes.Get(name) is { } volume ? (volume, null) : (null, $"persistentvolume \"{name}\" not found");
+        if (claim.StorageClass.Length == 0) return (null, "PersistentVolumeClaim had no pv name and storageClass name");
+        if (storage.Classes.Get(claim.StorageClass) is not { } storageClass)
+            return (null, $"storageclass.storage.k8s.io \"{claim.StorageClass}\" not found");
+        return (null, storageClass.WaitsForFirstConsumer ? null : "PersistentVolume had no name");
+    }
 
-    private sealed record Place((string Label, string Old) Topology, string?[] Values);
+    private sealed record Place(string Label, string Successor, string?[] Values)
+    {
+        public bool Includes(NodeInfo node) =>
+            Values.Contains(node.Labels.GetValueOrDefault(Label) ?? node.Labels.GetValueOrDefault(Successor));
+    }
 }
