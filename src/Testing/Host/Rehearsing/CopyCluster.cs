@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ControllerManager;
@@ -40,6 +41,7 @@ internal sealed class CopyCluster : IAsyncDisposable
     private readonly HostedCluster _cluster;
     private readonly ILoggerFactory _logs;
     private readonly RunningComponents _nodes;
+    private readonly ConcurrentDictionary<string, Rejection> _rejections = new(StringComparer.Ordinal);
     private RunningComponents? _workers;
 
     /// <summary>Work that was never done, and is no longer waited for.</summary>
@@ -112,7 +114,9 @@ internal sealed class CopyCluster : IAsyncDisposable
             SecurePort = 0,
             LeaderElection = new() { LeaderElect = false },
             Queue = new QueueOptions { InitialBackoff = TimeSpan.FromMilliseconds(10), MaxBackoff = TimeSpan.FromMilliseconds(50) },
+            Diagnosed = (pod, diagnosis) => _rejections[pod.Uid] = new Rejection(diagnosis.DescribeFilters(), diagnosis.Causes()),
         };
+        _rejections.Clear();
         _workers = new RunningComponents(_logs);
         await _workers.StartAsync(services => services.AddControllerManager(controllers).AddScheduler(scheduler));
     }
@@ -134,6 +138,8 @@ internal sealed class CopyCluster : IAsyncDisposable
         foreach (var node in revived) await Simulator.WaitForNodeAsync(node, isAlive: true, cancellationToken);
     }
 
+    public Task<Moment> ReadAsync(CancellationToken cancellationToken) => Moment.ReadAsync(Store, _rejections, cancellationToken);
+
     /// <summary>Waits for rest. The state shows most work that is left. For the rest, the quiet periods are stretched under load.</summary>
     /// <param name="serving">The number of pods that serve if all is well. With fewer, the wait is more patient.</param>
     /// <exception cref="ClusterException">The cluster does not come to rest.</exception>
@@ -148,7 +154,7 @@ internal sealed class CopyCluster : IAsyncDisposable
             if (_workers is { Ended.IsCompleted: true }) await _workers.StopAsync();
             if (rest.Sequence != sequence || moment is null)
             {
-                (moment, sequence, quiet) = (await Moment.ReadAsync(Store, cancellationToken), rest.Sequence, 0);
+                (moment, sequence, quiet) = (await ReadAsync(cancellationToken), rest.Sequence, 0);
                 needed = !_stuck.IsSupersetOf(moment.Outstanding()) ? VeryPatient
                     : moment.Serving < serving || (serving > 0 && moment.Pods.Exists(Moment.IsUnplaced)) ? patience : 1;
             }

@@ -35,7 +35,7 @@ internal sealed class FaultRunner(CopyCluster cluster, TimeProvider time)
         var losesControlPlane = LosesControlPlane(before, lost);
         if (!losesControlPlane) await cluster.StartWorkersAsync(cancellationToken);
         var tainted = losesControlPlane
-            ? await Moment.ReadAsync(cluster.Store, cancellationToken)
+            ? await cluster.ReadAsync(cancellationToken)
             : await cluster.RestAsync(0, cancellationToken);
         var evictions = EvictionTimes(tainted, lost);
         foreach (var pod in InOrder(evictions.Keys.Select(uid => tainted.PodsByUid[uid]), attempt).OrderBy(pod => evictions[pod.Uid]))

@@ -132,7 +132,8 @@ internal sealed class Judge(Trial trial, CopyGaps gaps)
     private string Place(List<Pod> replacements) => replacements switch
     {
         _ when replacements is [] || replacements.Exists(trial.During.LacksVolume) => "",
-        _ when replacements.Find(Moment.IsUnplaced) is { } pending => $"A new pod would find no node: {Weaknesses.SchedulerSays(pending)}",
+        _ when replacements.Find(Moment.IsUnplaced) is { } pending =>
+            $"A new pod would find no node: {Weaknesses.SchedulerSays(pending, trial.During)}",
         _ => $"A new pod would find room on {Moment.NodeOf(replacements[0])}",
     };
 }

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
+using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
@@ -11,6 +12,9 @@ using MiniKube.Machinery.Api.Types.Policy;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Testing.Host.Rehearsing;
+
+/// <summary>Why no node can run a pod, as the scheduler has found in its last attempt.</summary>
+internal sealed record Rejection(string Message, IReadOnlySet<(string Plugin, RejectionKind Kind)> Causes);
 
 /// <summary>The state of the copy at one moment. A workload is the pods of one controller, and is named like <c>Deployment shop/web</c>.
 /// </summary>
@@ -30,6 +34,9 @@ internal sealed class Moment
     /// <summary>By the key of each claim, its volume. The volume is null if the claim is not bound, or the copy lacks the volume.</summary>
     public Dictionary<string, (PersistentVolumeClaim Claim, PersistentVolume? Volume)> Claims { get; init; } = [];
 
+    /// <summary>By the UID of the pod.</summary>
+    public Dictionary<string, Rejection> Rejections { get; init; } = [];
+
     public ILookup<string, Pod> Workloads => field ??= Pods.ToLookup(WorkloadOf, StringComparer.Ordinal);
 
     public Dictionary<string, Pod> PodsByUid => field ??= Pods.ToDictionary(pod => pod.Uid, StringComparer.Ordinal);
@@ -46,7 +53,8 @@ internal sealed class Moment
 
     private ILookup<string, Pod> PodsByNode => field ??= Pods.Where(pod => !pod.IsTerminal).ToLookup(NodeOf, StringComparer.Ordinal);
 
-    public static async Task<Moment> ReadAsync(CopyStore store, CancellationToken cancellationToken)
+    public static async Task<Moment> ReadAsync(CopyStore store, IReadOnlyDictionary<string, Rejection> rejections,
+        CancellationToken cancellationToken)
     {
         await store.CatchUpAsync(cancellationToken);
         IKubeObject[] owners =
@@ -64,6 +72,7 @@ internal sealed class Moment
             Budgets = await store.ListAsync<PodDisruptionBudget>(cancellationToken),
             Claims = (await store.ListAsync<PersistentVolumeClaim>(cancellationToken)).ToDictionary(claim => claim.Key,
                 claim => (claim, volumes.GetValueOrDefault(claim.Spec?.VolumeName ?? "")), StringComparer.Ordinal),
+            Rejections = rejections.ToDictionary(rejection => rejection.Key, rejection => rejection.Value),
         };
     }
 

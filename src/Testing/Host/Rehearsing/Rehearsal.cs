@@ -15,7 +15,7 @@ internal sealed class Rehearsal(CopyCluster cluster, RehearsalRequest request, A
     public async Task RunAsync(IReadOnlyList<string> changes, CancellationToken cancellationToken)
     {
         // 1. The copy must stay at rest without a fault.
-        var loaded = await Moment.ReadAsync(cluster.Store, cancellationToken);
+        var loaded = await cluster.ReadAsync(cancellationToken);
         await cluster.StartWorkersAsync(cancellationToken);
         var copy = await cluster.RestAsync(int.MaxValue, cancellationToken);
         var restless = Restless(loaded, copy);
@@ -83,7 +83,7 @@ internal sealed class Rehearsal(CopyCluster cluster, RehearsalRequest request, A
         foreach (var pods in after.Workloads)
         {
             if (pods.FirstOrDefault(pod => Moment.IsUnplaced(pod) && !before.PodsByUid.ContainsKey(pod.Uid)) is not { } pending) continue;
-            var (weakness, ready) = (Weaknesses.OfScheduling(pending, "Its"), pods.Count(after.Serves));
+            var (weakness, ready) = (Weaknesses.OfScheduling(pending, after, "Its"), pods.Count(after.Serves));
             yield return new(pods.Key, ready > 0 ? Harm.Degraded : Harm.Down, before.Workloads[pods.Key].Count(before.Serves), ready,
                 "does not finish its rollout")
             {

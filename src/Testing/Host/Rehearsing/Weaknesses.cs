@@ -1,7 +1,9 @@
 using MiniKube.ControlPlane.ControllerManager.Controllers.AttachDetach;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
+using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -19,39 +21,45 @@ internal sealed class Weaknesses(Trial trial, CopyGaps gaps)
 
     private const string Pinned = "pinned volume";
     private const string Unpin = "Use storage that other nodes can reach, or make sure that other replicas can serve without this one.";
+    private const string OtherVolumes = "Give its claims volumes that another node can use.";
     private const string OutOfService = "When a node is off for good, give it the taint node.kubernetes.io/out-of-service, or delete it.";
 
-    /// <summary>By a phrase in the scheduler's message. The first row that matches names the weakness.</summary>
-    private static readonly (string Phrase, string Name, string Advice)[] Obstacles =
+    /// <summary>By the plugin that has rejected a node, and the kind of its rejection if that matters. The first row that matches names
+    /// the weakness.</summary>
+    private static readonly (string Plugin, RejectionKind? Kind, string Name, string Advice)[] Obstacles =
     [
-        ("volume node affinity", Pinned, Unpin),
-        ("volume zone", Pinned, Unpin),
-        ("topology spread", "spread constraint",
+        ("VolumeBinding", RejectionKind.VolumeAffinity, Pinned, Unpin),
+        ("VolumeZone", null, Pinned, Unpin),
+        ("PodTopologySpread", null, "spread constraint",
             "In its spread constraint, set nodeTaintsPolicy: Honor, or whenUnsatisfiable: ScheduleAnyway."),
-        ("anti-affinity", "anti-affinity",
+        ("InterPodAffinity", RejectionKind.Other, "anti-affinity",
             "Make the anti-affinity preferred instead of required, or have more nodes or zones than replicas."),
-        ("pod affinity", "pod affinity", "Make the affinity preferred instead of required, or spread the pods that it needs."),
-        ("Insufficient", NoRoom, "Add a node, or lower the requests."),
-        ("Too many pods", NoRoom, "Add a node."),
-        ("free ports", "host port", "Do without the hostPort, or have more nodes than replicas."),
-        ("volume", "volume", "Give its claims volumes that another node can use."),
-        ("claim", "devices", "Add a node with such devices."),
-        ("node affinity/selector", "node selector", "Add a node that its selector or affinity allows, in another zone."),
-        ("", "no other node", "Add a node whose taints it tolerates."),
+        ("InterPodAffinity", RejectionKind.PodAffinity, "pod affinity",
+            "Make the affinity preferred instead of required, or spread the pods that it needs."),
+        ("NodeResourcesFit", RejectionKind.Other, NoRoom, "Add a node, or lower the requests."),
+        ("NodeResourcesFit", RejectionKind.TooManyPods, NoRoom, "Add a node."),
+        ("NodePorts", null, "host port", "Do without the hostPort, or have more nodes than replicas."),
+        ("VolumeBinding", null, "volume", OtherVolumes),
+        ("VolumeRestrictions", null, "volume", OtherVolumes),
+        ("NodeVolumeLimits", null, "volume", OtherVolumes),
+        ("DynamicResources", null, "devices", "Add a node with such devices."),
+        ("NodeDeclaredFeatures", null, "node features", "Add a node whose kubelet has the features that it uses."),
+        ("NodeAffinity", null, "node selector", "Add a node that its selector or affinity allows, in another zone."),
     ];
 
     /// <summary>Without the part about preemption, which only repeats that no node helps.</summary>
-    public static string SchedulerSays(Pod pod) =>
-        (pod.Condition("PodScheduled")?.Message ?? "the scheduler has not placed it").Split(" preemption:")[0].TrimEnd('.');
+    public static string SchedulerSays(Pod pod, Moment moment) =>
+        (moment.Rejections.GetValueOrDefault(pod.Uid)?.Message ?? pod.Condition("PodScheduled")?.Message)?.TrimEnd('.')
+        ?? "the scheduler has not placed it";
 
-    public static Weakness OfScheduling(Pod pending, string prefix)
+    public static Weakness OfScheduling(Pod pending, Moment moment, string prefix)
     {
-        var message = SchedulerSays(pending);
-        var matching = Array.FindAll(Obstacles, obstacle => message.Contains(obstacle.Phrase, StringComparison.Ordinal));
-        var advice = matching[0].Advice + (matching.Skip(1).Any(o => o.Name == NoRoom) && matching[0].Name is not (NoRoom or Pinned)
-            ? " Some nodes also lack room."
-            : "");
-        return new(matching[0].Name, $"{prefix} new pod stays Pending: {message}", advice);
+        var reason = $"{prefix} new pod stays Pending: {SchedulerSays(pending, moment)}";
+        var causes = moment.Rejections.GetValueOrDefault(pending.Uid)?.Causes;
+        var matching = Array.FindAll(Obstacles, o => causes?.Any(c => c.Plugin == o.Plugin && c.Kind == (o.Kind ?? c.Kind)) == true);
+        if (matching is not [var first, .. var others]) return new("no other node", reason, "Add a node whose taints it tolerates.");
+        var alsoLacksRoom = first.Name is not (NoRoom or Pinned) && others.Any(o => o.Name == NoRoom);
+        return new(first.Name, reason, alsoLacksRoom ? $"{first.Advice} Some nodes also lack room." : first.Advice);
     }
 
     /// <param name="pods">Those before the fault.</param>
@@ -66,8 +74,8 @@ internal sealed class Weaknesses(Trial trial, CopyGaps gaps)
         if (present.Find(pod => Moment.IsUnplaced(pod) && !trial.Before.PodsByUid.ContainsKey(pod.Uid)) is { } pending)
         {
             return pods.Find(trial.IsPreempted) is { } victim
-                ? OfScheduling(pending, $"A pod of higher priority preempts it on {Moment.NodeOf(victim)}, and its")
-                : OfScheduling(pending, "Its");
+                ? OfScheduling(pending, moment, $"A pod of higher priority preempts it on {Moment.NodeOf(victim)}, and its")
+                : OfScheduling(pending, moment, "Its");
         }
 
         return OfHeldVolume(present, moment) ?? OfDeadPod(present, moment) ?? OfRefusal(lost, workload, moment);
@@ -96,8 +104,10 @@ internal sealed class Weaknesses(Trial trial, CopyGaps gaps)
     {
         var refusal = trial.Blocked[blocked.Uid];
         if (trial.During.Workloads[workload].FirstOrDefault(Moment.IsUnplaced) is { } pending)
-            return OfScheduling(pending, $"{refusal}, because a") with { Name = "budget" };
-        return new("budget", refusal, refusal.Contains("more than one", StringComparison.Ordinal)
+            return OfScheduling(pending, trial.During, $"{refusal}, because a") with { Name = "budget" };
+        var budgets = trial.During.Budgets
+            .Count(b => b.Namespace == blocked.Namespace && b.Spec?.Selector?.Matches(blocked.Labels) == true);
+        return new("budget", refusal, budgets > 1
             ? "Let only one budget select its pods."
             : "Run more ready replicas than the budget needs, or give the budget maxUnavailable: 1.");
     }

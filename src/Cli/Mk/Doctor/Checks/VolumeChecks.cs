@@ -20,7 +20,7 @@ internal static class VolumeChecks
         where !facts.Folders!.OfNodes.ContainsKey(bound.Node) && !facts.Api!.Nodes.Any(n => n.Name == bound.Node)
         group ClaimOf(bound.Volume) by bound.Node into claims
         select new Finding(Severity.Warning, $"volumes belong to {claims.Key}, which is not in the cluster: {Advice.List(claims)}",
-            "Their pods stay Pending with a volume node affinity conflict.",
+            "Their pods stay Pending, because no node matches the PersistentVolume's node affinity.",
             $"bring back a node with that name, such as a machine that joins with --name {claims.Key}, and put their files into "
                 + $"{facts.Folders!.Layout.PathOf(claims.Key, "")} there; if the files are lost, delete the claims and create them again");
 

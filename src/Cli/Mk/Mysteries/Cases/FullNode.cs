@@ -43,7 +43,7 @@ internal sealed class FullNode() : Mystery("quiet-afternoon", Grade.Easy, "An ap
         await scene.DeployAsync(neighbor.WithoutSurge(), scene.Cast.Staging);
         await scene.UntilRolledOutAsync(neighbor, scene.Cast.Staging);
         await scene.DeployAsync(App(scene));
-        await scene.UntilEventAsync("Insufficient cpu");
+        await scene.UntilAsync(async () => (await scene.ListAsync<Event>()).Any(e => e.Reason == "FailedScheduling"));
     }
 
     public override async Task<string?> CheckAsync(Scene scene) =>
