@@ -5,11 +5,11 @@
   gains: Whoever watches a Job or waits for its end. The counts are true, and the Job finishes.
 - component: controllers
   name: job-stopped-pods-skip-policy
-  kubernetes: A pod that a Job stops itself, because it is suspended or scaled down, can match a `FailJob` rule. Whether it does depends on how soon the kubelet removes the pod.
-  minikube: The pod failure policy does not judge such a pod.
-  gains: Whoever suspends Jobs, as a queue does. Suspending never makes a Job fail.
+  kubernetes: A pod that a Job stops itself, because it is suspended or scaled down, can match a `FailJob` rule. Whether it does depends on how soon the kubelet removes the pod, because a Job looks at its pods only a second after they change.
+  minikube: The pod failure policy does not judge such a pod. A Job acts on each change at once, so a pod that ends less than a second after the Job has failed counts as failed.
+  gains: Whoever suspends Jobs, as a queue does. Suspending never makes a Job fail. Every Job also finishes a second or two sooner.
 - component: controllers
-  name: statefulset-max-unavailable
-  kubernetes: The controller ignores a StatefulSet's `maxUnavailable` unless its feature gate is enabled.
-  minikube: The controller follows the field if the API server has kept it.
-  gains: Whoever sets the field. A large StatefulSet is updated several pods at a time.
+  name: statefulset-waits-less
+  kubernetes: A StatefulSet whose new pod is blocked by an old pod of the same name waits for its next retry, and one that is blocked by the claim of a pod that was scaled away waits for its next change. `maxUnavailable` is ignored without its feature gate.
+  minikube: The pod is created as soon as the old pod or claim is gone. `maxUnavailable` is followed if the API server has kept the field.
+  gains: Whoever recreates, scales or updates a StatefulSet. Its pods start sooner, and none is left missing.

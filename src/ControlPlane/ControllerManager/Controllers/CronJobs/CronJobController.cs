@@ -35,6 +35,7 @@ public sealed class CronJobController : KeyedController
     {
         if (_crons.Get(key) is not { } cron) return;
         var plan = CronJobPlan.For(cron, await JobsOfAsync(cron, cancellationToken), Now);
+        // Unlike Kubernetes, the schedule continues even if another owner has a Job with the name of the new one.
         EnqueueAt(key, plan.CheckAgainAt);
         foreach (var (type, reason, message) in plan.Events) Events.Event(cron, type, reason, message);
         var status = plan.Status;

@@ -72,7 +72,7 @@ internal sealed record JobScaling(IReadOnlyList<Pod> Stop, IReadOnlyList<Pod> Cr
         .ThenByDescending(p => p.Restarts)
         .ThenByDescending(p => JobPods.SidecarStatuses(p).Max(c => (int?)c.RestartCount) ?? 0)
         .ThenByDescending(p => p.Metadata?.CreationTimestamp?.Value)
-        .ThenByDescending(JobPods.IndexOf);
+        .ThenBy(JobPods.IndexOf);
 
     private static IEnumerable<int> PendingIndexes(Job job, JobCount count, List<Pod> present)
     {

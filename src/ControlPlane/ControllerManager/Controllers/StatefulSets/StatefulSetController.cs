@@ -33,6 +33,7 @@ public sealed class StatefulSetController : KeyedController
         WaitForOwnWrites<Pod>();
         WaitForOwnWrites<PersistentVolumeClaim>();
         EnqueueOnChange(sets);
+        // Unlike Kubernetes, a set continues as soon as a pod or a claim that was in its way is gone.
         EnqueueOnFreedName(Watch<Pod>());
         EnqueueOnFreedName(Watch<ControllerRevision>());
         claims.AddHandler(EnqueueSets, (_, claim) => EnqueueSets(claim), EnqueueSets);
@@ -45,6 +46,7 @@ public sealed class StatefulSetController : KeyedController
         var (pods, _) = await _pods.ClaimAsync(set, members, cancellationToken);
         var (known, _) = await _revisions.ClaimAsync(set, NeverReleased, cancellationToken);
         var revisions = RevisionPlan.ForStatefulSet(set, template, known, pods.Select(StatefulPods.RevisionOf).ToHashSet());
+        // Unlike Kubernetes, a set that is being deleted does not create its revision again.
         if (!set.IsBeingDeleted && !await _revisionWriter.TryApplyAsync(set, set.Spec.Selector, revisions, cancellationToken))
         {
             var collided = (set.Status ?? new()) with { CollisionCount = (set.Status?.CollisionCount ?? 0) + 1 };

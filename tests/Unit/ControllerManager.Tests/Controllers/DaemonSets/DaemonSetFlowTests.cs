@@ -42,6 +42,22 @@ public sealed class DaemonSetFlowTests
         Assert.All(world.All<Pod>(), p => Assert.Equal(first.Labels[DaemonPods.HashLabel], p.Labels[DaemonPods.HashLabel]));
     }
 
+    [Fact]
+    public async Task A_pod_leaves_a_node_with_a_NoExecute_taint_and_returns_without_it()
+    {
+        await using var world = NewWorld();
+        world.Api.OnWrite += (kind, o) => { if (kind.Kind == "Pod") o["spec"]!["nodeName"] = "a"; };
+        await CreateNodeAndSetAsync(world);
+        await world.UntilCachedAsync<DaemonSet>(s => s.Status?.NumberReady == 1);
+
+        await world.PatchAsync(world.All<Node>()[0], """{"spec":{"taints":[{"key":"k","effect":"NoExecute"}]}}""");
+        await world.UntilCachedAsync<DaemonSet>(s => s.Status is { DesiredNumberScheduled: 0, NumberMisscheduled: 0 });
+        Assert.Empty(world.Pods);
+
+        await world.PatchAsync(world.All<Node>()[0], """{"spec":{"taints":null}}""");
+        await world.Api.UntilAsync(() => world.Pods.Count == 1, "a new pod");
+    }
+
     private static ControllerWorld NewWorld() => new(new() { Process = new() { Controllers = ["daemonset-controller"] } });
 
     private static async Task CreateNodeAndSetAsync(ControllerWorld world)

@@ -139,6 +139,16 @@ public sealed class JobTerminationTests
     }
 
     [Fact]
+    public void Of_equal_pods_the_lowest_indexes_are_stopped()
+    {
+        var world = new JobWorld(Indexed with { Parallelism = 3 });
+        world.Step();
+        world.Job = world.Job with { Spec = world.Job.Spec! with { Parallelism = 1 } };
+        world.Step();
+        Assert.Equal([0, 1], world.Last.Delete.Select(JobPods.IndexOf));
+    }
+
+    [Fact]
     public void Successes_beyond_the_size_of_the_status_are_not_replaced()
     {
         var world = new JobWorld(new JobSpec { Completions = 600, Parallelism = 600 });
