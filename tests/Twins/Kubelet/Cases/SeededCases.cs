@@ -28,9 +28,19 @@ internal sealed class SeededCases(int seed)
             CaseStep.Parse("kill-sandbox"),
             CaseStep.Parse("PATCH pods/p", JsonNode.Parse("""{"spec": {"activeDeadlineSeconds": 1}}""")),
             CaseStep.Parse("PATCH pods/p", JsonNode.Parse(ChangeImage)));
+        if (disturbance.Verb == "kill-sandbox" && spec["restartPolicy"]!.ToString() == "OnFailure") FailOnStop(spec);
         var settle = CaseStep.Parse("settle 12");
         CaseStep[] steps = [CaseStep.Parse("start", spec), CaseStep.Parse("to :(running|Completed|Error)"), settle, disturbance, settle];
         return new(Prefix + seed.ToString(CultureInfo.InvariantCulture), steps);
+    }
+
+    /// <summary>An exit with 0 would only show the listed difference of the case sandbox-killed-onfailure-after-init again.</summary>
+    private static void FailOnStop(JsonObject spec)
+    {
+        foreach (var container in spec["containers"]!.AsArray())
+        {
+            if (container!["run"]!.ToString().EndsWith("serve", StringComparison.Ordinal)) container["run"] = $"{container["run"]} 7";
+        }
     }
 
     private JsonObject InitContainer(char name)

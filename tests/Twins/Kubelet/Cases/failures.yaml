@@ -116,6 +116,10 @@ sandbox-killed-onfailure:
 - start: {restartPolicy: OnFailure, containers: [{name: c}, {name: d, command: ["true"]}]}
 - to c:running:0 d:Completed; kill-sandbox; look 9
 
+sandbox-killed-onfailure-after-init:
+- start: {restartPolicy: OnFailure, initContainers: [{name: i, run: sleep 1}], containers: [{name: c}]}
+- to Ready; kill-sandbox; to i:Completed:1; look 6
+
 sandbox-killed-in-init:
 - start:
     restartPolicy: Never

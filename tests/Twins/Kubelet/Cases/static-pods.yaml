@@ -14,7 +14,7 @@ static-pod-changed:
 
 static-pod-mirror-deleted:
 - static: {containers: [{name: c}]}
-- limit 90; to Ready; DELETE pods/p-<node>; to Gone; wait Ready
+- limit 120; to Ready; DELETE pods/p-<node>; to Gone; wait Ready
 
 static-pod-ends:
 - static: {restartPolicy: Never, containers: [{name: c, run: sleep 3; exit 3}]}

@@ -85,6 +85,10 @@
   field: 'journal: c (start|term)|event Warning BackOff .*|look1\.(conditions\[\w+\]|containerStatuses\[c\]\.\w+)'
 - {name: stuck-pods-go-on, case: liveness-onfailure-twice, field: look1.phase, ours: Running, original: Succeeded}
 - name: stuck-pods-go-on
+  case: sandbox-killed-onfailure-after-init
+  field: 'journal: c start|look1\.(conditions\[\w+\]|containerStatuses\[c\]\.\w+)'
+- {name: stuck-pods-go-on, case: sandbox-killed-onfailure-after-init, field: look1.phase, ours: Running, original: Succeeded}
+- name: stuck-pods-go-on
   case: rule-liveness
   field: 'journal: c start|event Normal Killing .*|look1\.(conditions\[\w*Ready\w*\]|containerStatuses\[c\]\.\w+)'
 - name: stuck-pods-go-on
