@@ -45,8 +45,8 @@
   gains: Whoever runs pods through an outage of the control plane, or deletes an old ConfigMap too early.
 - component: kubelet
   name: stuck-pods-go-on
-  kubernetes: Three kinds of pods get a wrong end or none. With the policy Never, a pod stays Pending if its init container exits with 0 after an OOM kill, and stays Running without a sandbox if a probe kills a container that a rule restarts. With OnFailure, a pod succeeds if a probe kills its container during a back-off and it exits with 0.
-  minikube: The first pod fails. In the other two, the container restarts.
+  kubernetes: Some pods get a wrong end or none. With the policy Never, a pod stays Pending if its init container exits with 0 after an OOM kill, and stays Running without a sandbox if a probe kills a container that a rule restarts. With OnFailure, a container that exits with 0 on its stop signal counts as complete if a probe kills it during a back-off, or if its sandbox dies and the pod has init containers.
+  minikube: The first pod fails. In the others, the container restarts.
   gains: The owner of a Job, which neither hangs nor completes without its work.
 - component: kubelet
   name: address-of-dead-sandbox

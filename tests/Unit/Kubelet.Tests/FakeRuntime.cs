@@ -87,10 +87,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
         lock (_gate) _sandboxes[^1].State = Cri.PodSandboxState.SandboxNotready;
     }
 
-    public bool HasCall(string call)
-    {
-        lock (_gate) return Calls.Contains(call);
-    }
+    public string[] CallsSoFar { get { lock (_gate) return [.. Calls]; } }
 
     public int Created(string name)
     {

@@ -231,7 +231,7 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
         };
         var probes = new ProbeResults();
         var probers = new Probers(new HttpProber(), new TcpProber(), new ExecProber(Runtime), new GrpcProber(Time));
-        var hooks = new HookRunner(probers, this, Time);
+        var hooks = new HookRunner(probers, Time);
         var (ids, links) = (new RuntimeIdIndex(), new ContainerLogLinks(Runtime, paths, NullLogger.Instance));
         var plugin = TestVolumes.Projected(paths, new ProjectedSources(this, Tokens), Time);
         var starts = new StartQueue(2, Time);

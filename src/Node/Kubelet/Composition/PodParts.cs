@@ -203,7 +203,7 @@ internal sealed class PodParts : IAsyncDisposable
         if (starts is not null) podRuntime = new QueuedRuntime(podRuntime, starts);
         if (_repair is not null) podRuntime = new CheckedSandboxes(podRuntime, runtime, _repair);
         var probers = NewProbers(starts);
-        var hooks = new HookRunner(probers, events, time);
+        var hooks = new HookRunner(probers, time);
         var killer = new ContainerKiller(runtime, hooks, events, time);
         return new PodServices
         {

@@ -1,11 +1,10 @@
 using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Client.Events;
 using MiniKube.Node.Kubelet.Probes;
 
 namespace MiniKube.Node.Kubelet.Containers;
 
 /// <summary>Runs lifecycle hooks.</summary>
-public sealed class HookRunner(Probers probers, IEventRecorder events, TimeProvider time)
+public sealed class HookRunner(Probers probers, TimeProvider time)
 {
     private const string UserAgent = "kube-lifecycle/1.36";
 
@@ -59,11 +58,7 @@ public sealed class HookRunner(Probers probers, IEventRecorder events, TimeProvi
     {
         var headers = action.HttpHeaders?.Where(h => !h.Name.Equals("Authorization", StringComparison.OrdinalIgnoreCase)).ToArray();
         var plain = action with { Scheme = "HTTP", HttpHeaders = headers };
-        if (!IsDelivered(await probers.Http.SendAsync(target, plain, UserAgent, timeout, cancellationToken))) return false;
-        var server = ProbeRequests.Authority(ProbeRequests.Url(plain, target.PodAddress, target.Port(plain.Port)!.Value));
-        events.Event(target.Pod, "Warning", "LifecycleHTTPFallback",
-            $"request to HTTPS lifecycle hook {server} got HTTP response, retry with HTTP succeeded");
-        return true;
+        return IsDelivered(await probers.Http.SendAsync(target, plain, UserAgent, timeout, cancellationToken));
     }
 
     // The status of the response does not matter.

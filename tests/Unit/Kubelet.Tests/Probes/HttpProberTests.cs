@@ -64,7 +64,7 @@ public sealed class HttpProberTests
         using var prober = new HttpProber();
         await using var world = new WorkerWorld();
         var probers = new Probers(prober, new TcpProber(), new ExecProber(world.Runtime), new GrpcProber(world.Time));
-        var hooks = new HookRunner(probers, world, world.Time);
+        var hooks = new HookRunner(probers, world.Time);
 
         var problem = await hooks.RunAsync(Pod(), Container("main"), "id", new() { HttpGet = action }, "127.0.0.1",
             TimeSpan.FromSeconds(30), default);

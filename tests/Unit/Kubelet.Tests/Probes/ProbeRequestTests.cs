@@ -71,7 +71,7 @@ public sealed class ProbeRequestTests : IProber, IDisposable
     {
         await using var world = new WorkerWorld();
         var probers = new Probers(_prober, new TcpProber(), new ExecProber(world.Runtime), new GrpcProber(_time));
-        var hooks = new HookRunner(probers, world, _time);
+        var hooks = new HookRunner(probers, _time);
         var secret = new HTTPHeader { Name = "Authorization", Value = "x" };
         var action = new HTTPGetAction { Port = new(Port), Scheme = "HTTPS", HttpHeaders = [secret] };
         var problem = hooks.RunAsync(Target.Pod, Target.Container, "id", new() { HttpGet = action }, "127.0.0.1", Guard, default);
@@ -81,8 +81,6 @@ public sealed class ProbeRequestTests : IProber, IDisposable
 
         Assert.Null(await problem);
         Assert.DoesNotContain("Authorization: x", lines);
-        Assert.Equal($"Warning LifecycleHTTPFallback: request to HTTPS lifecycle hook 127.0.0.1:{Port} got HTTP response, "
-            + "retry with HTTP succeeded", Assert.Single(world.Events));
     }
 
     [Fact]

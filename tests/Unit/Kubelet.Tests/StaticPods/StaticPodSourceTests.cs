@@ -68,7 +68,7 @@ public sealed class StaticPodSourceTests : IAsyncLifetime
             pods.Start(stop.Token);
             await File.WriteAllTextAsync(Path.Combine(_folder, "pod.yaml"), Manifest.Replace("main", name, StringComparison.Ordinal));
             var run = new StaticPodSource(_folder, "node-1", pods, _world.Runtime, _world.Time, NullLogger.Instance).RunAsync(stop.Token);
-            await PassUntilAsync(() => _world.Runtime.HasCall("start " + name));
+            await PassUntilAsync(() => _world.Runtime.CallsSoFar.Contains("start " + name));
             await stop.CancelAsync();
             await Task.WhenAll(run, pods.DrainAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
