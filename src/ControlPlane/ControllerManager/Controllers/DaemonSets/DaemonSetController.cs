@@ -119,11 +119,12 @@ public sealed class DaemonSetController : KeyedController
     /// status of the others, and of all after a node was deleted, follows with the next change of a pod.</summary>
     private void EnqueueAffected(Node node)
     {
-        var owners = _pods.Lister.OnNode(node.Name).Select(p => p.ControllerRef?.Uid).ToHashSet(StringComparer.Ordinal);
+        var owners = _pods.Lister.OnNode(node.Name).Where(p => p.ControllerRef?.Kind == "DaemonSet")
+            .Select(p => (p.Namespace, p.ControllerRef!.Name)).ToHashSet();
         foreach (var set in _sets.List())
         {
             var (shouldRun, mayStay) = DaemonPods.Fits(set, node);
-            var isAffected = owners.Contains(set.Uid) ? !mayStay || set.Status?.NumberMisscheduled > 0 : shouldRun;
+            var isAffected = owners.Contains((set.Namespace, set.Name)) ? !mayStay || set.Status?.NumberMisscheduled > 0 : shouldRun;
             if (isAffected) Queue.Add(set.Key);
         }
     }
