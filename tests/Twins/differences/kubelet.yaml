@@ -58,3 +58,8 @@
   kubernetes: A pod with `hostNetwork` gets a copy of the node's `/etc/hosts`.
   minikube: The node's name is added if the file lacks it.
   gains: Whoever runs a program that resolves its own host name on a node of `mk up`.
+- component: kubelet
+  name: accepted-by-earlier-releases
+  kubernetes: A `tcpSocket` hook always fails. A container does not start if its `configMapKeyRef` names binary data, or its `subPathExpr` an empty variable.
+  minikube: The hook connects, and the container starts.
+  gains: Whoever upgrades MiniKube with such a pod. It keeps running, and keeps its data.

@@ -28,8 +28,15 @@ public sealed class HookRunner(Probers probers, TimeProvider time)
     {
         if (hook.Exec is { } exec) return await ExecAsync(target, exec.Command ?? [], timeout, cancellationToken);
         if (hook.HttpGet is { } http) return await GetAsync(target, http, timeout, cancellationToken);
-        if (hook.Sleep is not { } sleep) return "Cannot run handler: invalid handler: tcpSocket is not supported in a lifecycle hook";
-        await Task.Delay(TimeArithmetic.WaitOfSeconds(Math.Min(sleep.Seconds, (long)timeout.TotalSeconds)), time, cancellationToken);
+        if (hook.TcpSocket is { } tcp)
+        {
+            // Unlike Kubernetes, which fails such a hook. Pods of earlier releases rely on it.
+            var outcome = await new TcpProber().ProbeAsync(target, new Probe { TcpSocket = tcp }, timeout, cancellationToken);
+            return outcome.Verdict == ProbeVerdict.Success ? null : outcome.Output;
+        }
+
+        if (hook.Sleep is { } sleep)
+            await Task.Delay(TimeArithmetic.WaitOfSeconds(Math.Min(sleep.Seconds, (long)timeout.TotalSeconds)), time, cancellationToken);
         return null;
     }
 

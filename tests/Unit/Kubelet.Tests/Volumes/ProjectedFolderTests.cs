@@ -26,13 +26,13 @@ public sealed class ProjectedFolderTests
     }
 
     [Fact]
-    public void An_empty_variable_in_a_subPath_is_missing()
+    public void All_missing_variables_of_a_subPath_are_named_and_an_empty_one_is_accepted()
     {
-        var mount = new VolumeMount { SubPathExpr = "$(NONE)/$(EMPTY)" };
+        var mount = new VolumeMount { SubPathExpr = "$(NONE)/$(EMPTY)/$(ABSENT)" };
 
         var problem = Assert.Throws<ContainerConfigException>(
             () => VariableExpansion.SubPath(mount, new Dictionary<string, string> { ["EMPTY"] = "" }));
 
-        Assert.Equal("missing value for EMPTY, NONE", problem.Message);
+        Assert.Equal("missing value for ABSENT, NONE", problem.Message);
     }
 }

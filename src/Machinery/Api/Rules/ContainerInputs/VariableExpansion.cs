@@ -14,12 +14,11 @@ public static class VariableExpansion
     public static string SubPath(VolumeMount mount, IReadOnlyDictionary<string, string> environment)
     {
         if (mount.SubPathExpr is not { Length: > 0 } expression) return mount.SubPath ?? "";
-        // An empty value counts as missing, because the container would get the whole volume.
+        // Unlike Kubernetes, an empty value is accepted: pods of earlier releases keep their data at such paths.
         var missing = new SortedSet<string>(StringComparer.Ordinal);
         var path = Expand(expression, name =>
         {
-            var value = environment.GetValueOrDefault(name, "");
-            if (value.Length == 0) missing.Add(name);
+            if (!environment.TryGetValue(name, out var value)) missing.Add(name);
             return value;
         });
         return missing.Count == 0 ? path : throw new ContainerConfigException($"missing value for {string.Join(", ", missing)}");
