@@ -33,12 +33,13 @@ internal sealed record Difference(int Seed, int Step, string Fact, bool IsOurs)
 /// <param name="Differences">Each fact is reported only in the first step in which it differs.</param>
 internal sealed record Comparison(int Steps, IReadOnlyList<Difference> Differences)
 {
-    private static readonly string[] EventsOfLag =
+    private static readonly string[] EventsOfRaces =
     [
         "the object has been modified",
         "\" already exists",
         "CronJob MissingJob", // only the CronJob itself deletes its Jobs in a story
         "PersistentVolumeClaim WaitForFirstConsumer", // a StatefulSet creates the pod right after the claim
+        "FailedToUpdateEndpointSlices", // recorded between the deletions of two pods whose node has gone
     ];
 
     public static Comparison Of(RecordedStory recorded, IReadOnlyList<Answer> answers)
@@ -56,6 +57,7 @@ internal sealed record Comparison(int Steps, IReadOnlyList<Difference> Differenc
             // If the original has several outcomes here, the recorded ones may not be all of them.
             if (matching.Count == 0 && runs.Exists(run => !run.State.SetEquals(runs[0].State))) break;
             if (matching.Count > 0) runs = matching;
+            Difference[] earlier = [.. differences];
             Report(ours.Facts.Where(fact => !runs.Exists(run => run.Facts.Contains(fact))), isOurs: true);
             var missing = runs[0].Facts.Where(fact => !ours.Facts.Contains(fact) && !IsLostRace(fact));
             Report(missing.Where(fact => runs.TrueForAll(run => run.Facts.Contains(fact))), isOurs: false);
@@ -67,16 +69,16 @@ internal sealed record Comparison(int Steps, IReadOnlyList<Difference> Differenc
                 .Where(fact => matching.Count > 0 || Observer.IsState(fact))
                 .Order(StringComparer.Ordinal)
                 .Select(fact => new Difference(recorded.Seed, steps, fact, isOurs))
-                .Select(difference => difference with { ListedAs = ListedDifferences.NameOf(difference, ours.Facts, runs[0].Facts) })
+                .Select(d => d with { ListedAs = ListedDifferences.NameOf(d, ours.Facts, runs[0].Facts, earlier) })
                 .Where(difference => reported.Add((difference.Fact, difference.ListedAs))));
         }
 
         return new Comparison(steps, differences);
     }
 
-    /// <summary>Whether the fact is an event that a controller records only while its cache lags.</summary>
+    /// <summary>Whether the fact is an event that a controller records only if it runs between two writes of another.</summary>
     private static bool IsLostRace(string fact) =>
-        fact.StartsWith("events ", StringComparison.Ordinal) && EventsOfLag.Any(words => fact.Contains(words, StringComparison.Ordinal));
+        fact.StartsWith("events ", StringComparison.Ordinal) && EventsOfRaces.Any(words => fact.Contains(words, StringComparison.Ordinal));
 
     private sealed class Run(IReadOnlyList<Answer> answers)
     {

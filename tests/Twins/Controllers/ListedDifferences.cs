@@ -12,24 +12,37 @@ internal static class ListedDifferences
     private static readonly (string Name, Func<Difference, Facts, Facts, bool> Matches)[] Rules =
     [
         ("retries-within-a-minute", AvailabilityWaitsForRetry),
-        ("retries-within-a-minute", PodWaitsForFreedName),
+        ("statefulset-waits-less", PodWaitsForFreedName),
+        ("statefulset-waits-less", ClaimIsNotReplacedYet),
         ("job-status-during-backoff", JobMiscountsPods),
+        ("job-stopped-pods-skip-policy", StoppedPodFailsJob),
+        ("toleration-clock", SecondTaintKeepsDeadline),
         ("silent-node-pods", PodOfSilentNodeStaysReady),
         ("current-statuses", BudgetMissesScaling),
+        ("current-statuses", BudgetMissesRelabelledPod),
         ("current-statuses", EndedPodStaysEndpoint),
         ("claims-and-volumes", DeletedClaimIsBound),
-        ("careful-deletions", DeletedStatefulSetCreatesRevision),
+        ("careful-deletions", DeletedOwnerCreatesRevision),
     ];
 
     /// <param name="ours">All our facts after the step.</param>
     /// <param name="original">All facts of a run of the original after the step.</param>
+    /// <param name="earlier">The differences of the previous steps.</param>
     /// <returns>The name of the entry in the list of differences, or null.</returns>
-    public static string? NameOf(Difference difference, IReadOnlySet<string> ours, IReadOnlySet<string> original) =>
-        Array.Find(Rules, rule => rule.Matches(difference, new Facts(ours), new Facts(original))).Name;
+    public static string? NameOf(Difference difference, IReadOnlySet<string> ours, IReadOnlySet<string> original,
+        IEnumerable<Difference> earlier)
+    {
+        // A failure that the original's Job has counted late gets another back-off.
+        var wasCountedLate = earlier.Any(previous =>
+            previous is { ListedAs: "job-status-during-backoff", Cause: "pods: finalizers" } && previous.Step == difference.Step - 1);
+        if (wasCountedLate && difference.IsOurs && Is(difference.Fact, @"^state of pod: \S+ v1 Pending(?!.*terminating)"))
+            return "job-status-during-backoff";
+        return Array.Find(Rules, rule => rule.Matches(difference, new Facts(ours), new Facts(original))).Name;
+    }
 
     /// <summary>While pods are refused, the original does not notice the end of <c>minReadySeconds</c> before its next attempt.</summary>
     private static bool AvailabilityWaitsForRetry(Difference difference, Facts ours, Facts original) =>
-        Is(difference.Cause, "^(deployments|replica.*): (status.(un)?availableReplicas|condition Available)$")
+        Is(difference.Cause, "^(deployments|replica.*): (status.(un)?availableReplicas|condition (Available|Progressing))$")
         && original.Has("^replica.*: condition ReplicaFailure = True")
         && ours.Sum("^replica.*: status.availableReplicas") > original.Sum("^replica.*: status.availableReplicas")
         && ours.Sum("^replica.*: status.readyReplicas") == original.Sum("^replica.*: status.readyReplicas");
@@ -44,17 +57,38 @@ internal static class ListedDifferences
         return hasLostClaim || original.Has(@"^state of step: (remove|delete by force) \[a-\d+ .* orphan");
     }
 
+    /// <summary>The original's StatefulSet creates the missing claim of a pod only when something else has changed.</summary>
+    private static bool ClaimIsNotReplacedYet(Difference difference, Facts ours, Facts original) =>
+        difference.IsOurs && Regex.Match(difference.Fact, @"^persistentvolumeclaims data-(a-\d+):") is { Success: true } claim
+        && !original.Has($"^{claim.Value}")
+        && ours.Has($@"^state of pod: {claim.Groups[1]} v\d Pending");
+
     /// <summary>While its status is refused, the original also keeps the finalizers of the pods that it could not count.</summary>
     private static bool JobMiscountsPods(Difference difference, Facts ours, Facts original)
     {
+        const string Tracked = "^pods .*: finalizers = .*job-tracking";
         var keepsRemovedPod = difference.Cause == "state of pod" && original.Count(" removed") > ours.Count(" removed");
         var isAffected = keepsRemovedPod || Is(difference.Cause, "^(jobs: status.*|pods: finalizers)$");
-        var missesFailure = ours.Sum("^jobs a: status.ready") > 0 && original.Has("^state of pod: .* Failed terminating removed")
+        var missesFailure = ours.Sum("^jobs a: status.ready") > 0 && original.Count(Tracked) > ours.Count(Tracked)
             && original.Sum("^jobs a: status.failed =") < ours.Sum("^jobs a: status.failed =");
         return isAffected && ours.Has("^jobs a: status.active") && CountsRightly(ours) && (!CountsRightly(original) || missesFailure);
 
         static bool CountsRightly(Facts facts) =>
             facts.Sum("^jobs a: status.active") == facts.Count(@"^state of pod: \S+ v1 (Pending|Running)(?!.*(terminating|orphan))");
+    }
+
+    private static bool StoppedPodFailsJob(Difference difference, Facts ours, Facts original) =>
+        original.Has("^jobs a: condition FailureTarget = True PodFailurePolicy") && !ours.Has("^jobs a: condition FailureTarget")
+        && ours.Has("^events a: Job SuccessfulDelete") && ours.Has(@"^state of step: end \[.* terminating.* 137")
+        && (difference.Cause is "jobs: condition FailureTarget" or "state of pod");
+
+    /// <summary>The original keeps the deadline of a pod's first taint, even if a second one is tolerated for a shorter time.</summary>
+    private static bool SecondTaintKeepsDeadline(Difference difference, Facts ours, Facts original)
+    {
+        return difference.Cause == "state of pod" && Enumerable.Range(0, 3).Any(node =>
+            ours.Has($"^state of node: node{node} .* maintenance:NoExecute .*:NoExecute") && Evicted(ours, node) > Evicted(original, node));
+
+        static int Evicted(Facts facts, int node) => facts.Count($"^state of pod: .* terminating.* node{node}");
     }
 
     private static bool PodOfSilentNodeStaysReady(Difference difference, Facts ours, Facts original)
@@ -75,6 +109,13 @@ internal static class ListedDifferences
             && ours.Sum(Expected) == replicas && original.Sum(Expected) != replicas;
     }
 
+    private static bool BudgetMissesRelabelledPod(Difference difference, Facts ours, Facts original)
+    {
+        const string Expected = "^poddisruptionbudgets a: status.expectedPods";
+        return difference.Cause.StartsWith("poddisruptionbudgets: ", StringComparison.Ordinal) && ours.Has("^state of step: unlabel")
+            && ours.Sum(Expected) == ours.Count("^state of pod: (?!.*unlabelled)") && original.Sum(Expected) > ours.Sum(Expected);
+    }
+
     /// <summary>The original does not notice the end of a pod that was not ready before.</summary>
     private static bool EndedPodStaysEndpoint(Difference difference, Facts ours, Facts original)
     {
@@ -88,9 +129,11 @@ internal static class ListedDifferences
         difference is { IsOurs: false, Cause: "persistentvolumeclaims: spec.volumeName" }
         && ours.Has($"^{difference.Fact.Split(':')[0]}: deleted = true");
 
-    private static bool DeletedStatefulSetCreatesRevision(Difference difference, Facts ours, Facts original) =>
-        !difference.IsOurs && difference.Fact.StartsWith("controllerrevisions ", StringComparison.Ordinal)
-        && original.Has("^statefulsets a: finalizers = .*foregroundDeletion") && !ours.Has("^controllerrevisions ");
+    /// <summary>If our revision has gone within the step that created it, the twin cannot mask its hash in the status either.</summary>
+    private static bool DeletedOwnerCreatesRevision(Difference difference, Facts ours, Facts original) =>
+        Is(difference.Cause, "^(controllerrevisions: .*|statefulsets: status.(current|update)Revision)$")
+        && original.Has("^(statefulsets|daemonsets) a: finalizers = .*foregroundDeletion") && original.Has("^controllerrevisions ")
+        && !ours.Has("^controllerrevisions ");
 
     private static bool Is(string text, string pattern) => Regex.IsMatch(text, pattern);
 

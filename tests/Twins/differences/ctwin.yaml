@@ -14,6 +14,6 @@
   name: retries-within-a-minute
   kubernetes: >-
     After a refused write, the pause before the next attempt doubles up to 17 minutes. Meanwhile a ReplicaSet does not notice the end of
-    `minReadySeconds`, or a StatefulSet that a pod or claim in its way has gone. Some controllers give up after 15 attempts.
-  minikube: The pause doubles up to a minute, such changes are noticed at once, and the controller keeps trying.
+    `minReadySeconds`. Some controllers give up after 15 attempts.
+  minikube: The pause doubles up to a minute, the status stays current, and the controller keeps trying.
   gains: Whoever raises a quota or repairs a webhook. The missing pods appear within a minute.

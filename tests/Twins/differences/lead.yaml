@@ -27,9 +27,9 @@
 - component: controllers
   name: careful-deletions
   kubernetes: >-
-    Owners in a circle of foreground deletions lose `blockOwnerDeletion`. A namespace's quotas are deleted with its other objects, and a resource whose list answers 404 counts as empty. A finalizer or owner reference that a webhook restores is not removed again. A StatefulSet that is deleted in the foreground creates its revision again.
+    Owners in a circle of foreground deletions lose `blockOwnerDeletion`. A namespace's quotas are deleted with its other objects, and a resource whose list answers 404 counts as empty. A finalizer or owner reference that a webhook restores is not removed again. A StatefulSet or DaemonSet that is deleted in the foreground creates its revision again.
   minikube: >-
-    One owner of the circle stops waiting after a second. Quotas go last, and the namespace waits until discovery no longer shows the resource. The controller tries again at least once a minute, and an orphaning deletion waits for it. The StatefulSet creates nothing new.
+    One owner of the circle stops waiting after a second. Quotas go last, and the namespace waits until discovery no longer shows the resource. The controller tries again at least once a minute, and an orphaning deletion waits for it. A deleted owner creates nothing new.
   gains: Whoever deletes an owner or a namespace. No orphan is deleted by mistake, and no object outlives its namespace.
 - component: controllers
   name: resource-claim-names

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -34,6 +35,9 @@ internal sealed class Observer(IStoryCluster cluster, string ns, Names names)
     private static readonly HashSet<string> Ignored =
         ["resourceVersion", "uid", "lastPhaseTransitionTime", "endpoints.kubernetes.io/last-change-trigger-time"];
 
+    private static readonly SearchValues<string> DecisiveFields =
+        SearchValues.Create([": spec.replicas = ", ": spec.volumeName = ", ": condition FailureTarget = "], StringComparison.Ordinal);
+
     private readonly Dictionary<JsonObject, (int Version, string[] Facts)> _described = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<JsonObject> _seenEvents = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<string> _events = [];
@@ -42,8 +46,7 @@ internal sealed class Observer(IStoryCluster cluster, string ns, Names names)
 
     /// <summary>Whether later steps depend on the fact, so that two runs that differ in it cannot be compared further.</summary>
     public static bool IsState(string fact) =>
-        fact.StartsWith("state ", StringComparison.Ordinal) || fact.Contains(": spec.replicas = ", StringComparison.Ordinal)
-        || fact.Contains(": spec.volumeName = ", StringComparison.Ordinal);
+        fact.StartsWith("state ", StringComparison.Ordinal) || fact.AsSpan().ContainsAny(DecisiveFields);
 
     public StoryView View()
     {
