@@ -125,9 +125,14 @@ internal static class ListedDifferences
             && original.Occurrences(Endpoints, "targetRef") > ours.Occurrences(Endpoints, "targetRef");
     }
 
+    /// <summary>Ours may give the volume to another claim instead.</summary>
     private static bool DeletedClaimIsBound(Difference difference, Facts ours, Facts original) =>
-        difference is { IsOurs: false, Cause: "persistentvolumeclaims: spec.volumeName" }
-        && ours.Has($"^{difference.Fact.Split(':')[0]}: deleted = true");
+        difference.Cause == "persistentvolumeclaims: spec.volumeName" && Enumerable.Range(0, 3).Any(ordinal =>
+        {
+            var claim = $"^persistentvolumeclaims data-a-{ordinal}: ";
+            var binding = $"{claim}spec.volumeName = {difference.Fact.Split(" = ")[1]}$";
+            return ours.Has($"{claim}deleted = true") && original.Has(binding) && !ours.Has(binding);
+        });
 
     /// <summary>If our revision has gone within the step that created it, the twin cannot mask its hash in the status either.</summary>
     private static bool DeletedOwnerCreatesRevision(Difference difference, Facts ours, Facts original) =>
