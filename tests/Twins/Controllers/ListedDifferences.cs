@@ -15,6 +15,7 @@ internal static class ListedDifferences
         ("statefulset-waits-less", PodWaitsForFreedName),
         ("statefulset-waits-less", ClaimIsNotReplacedYet),
         ("job-status-during-backoff", JobMiscountsPods),
+        ("job-status-during-backoff", SuspendedJobNeverFails),
         ("job-stopped-pods-skip-policy", StoppedPodFailsJob),
         ("toleration-clock", SecondTaintKeepsDeadline),
         ("silent-node-pods", PodOfSilentNodeStaysReady),
@@ -35,7 +36,7 @@ internal static class ListedDifferences
         // A failure that the original's Job has counted late gets another back-off.
         var wasCountedLate = earlier.Any(previous =>
             previous is { ListedAs: "job-status-during-backoff", Cause: "pods: finalizers" } && previous.Step == difference.Step - 1);
-        if (wasCountedLate && difference.IsOurs && Is(difference.Fact, @"^state of pod: \S+ v1 Pending(?!.*terminating)"))
+        if (wasCountedLate && Is(difference.Fact, @"^state of pod: \S+ v1 Pending(?!.*terminating)"))
             return "job-status-during-backoff";
         return Array.Find(Rules, rule => rule.Matches(difference, new Facts(ours), new Facts(original))).Name;
     }
@@ -69,13 +70,20 @@ internal static class ListedDifferences
         const string Tracked = "^pods .*: finalizers = .*job-tracking";
         var keepsRemovedPod = difference.Cause == "state of pod" && original.Count(" removed") > ours.Count(" removed");
         var isAffected = keepsRemovedPod || Is(difference.Cause, "^(jobs: status.*|pods: finalizers)$");
-        var missesFailure = ours.Sum("^jobs a: status.ready") > 0 && original.Count(Tracked) > ours.Count(Tracked)
-            && original.Sum("^jobs a: status.failed =") < ours.Sum("^jobs a: status.failed =");
+        var isBehind = original.Sum("^jobs a: status.failed =") < ours.Sum("^jobs a: status.failed =")
+            || original.Sum("^jobs a: status.terminating") > original.Count("^state of pod: .* (Pending|Running) .*terminating");
+        var missesFailure = isBehind && ours.Sum("^jobs a: status.ready") > 0 && original.Count(Tracked) > ours.Count(Tracked);
         return isAffected && ours.Has("^jobs a: status.active") && CountsRightly(ours) && (!CountsRightly(original) || missesFailure);
 
         static bool CountsRightly(Facts facts) =>
             facts.Sum("^jobs a: status.active") == facts.Count(@"^state of pod: \S+ v1 (Pending|Running)(?!.*(terminating|orphan))");
     }
+
+    /// <summary>The API server refuses the original's final status, because it has no start time.</summary>
+    private static bool SuspendedJobNeverFails(Difference difference, Facts ours, Facts original) =>
+        difference.IsOurs && Is(difference.Cause, "^(jobs: (condition Failed|status.startTime)|events: Job .*)$")
+        && ours.Has("^jobs a: condition Failed = True")
+        && original.Has("^jobs a: condition FailureTarget = True") && !original.Has("^jobs a: status.startTime");
 
     private static bool StoppedPodFailsJob(Difference difference, Facts ours, Facts original) =>
         original.Has("^jobs a: condition FailureTarget = True PodFailurePolicy") && !ours.Has("^jobs a: condition FailureTarget")
@@ -104,7 +112,8 @@ internal static class ListedDifferences
     private static bool BudgetMissesScaling(Difference difference, Facts ours, Facts original)
     {
         const string Expected = "^poddisruptionbudgets a: status.expectedPods";
-        var replicas = ours.Sum("^(deployments|statefulsets|replicasets|replicationcontrollers) a: spec.replicas");
+        var isScaled = ours.Has($"^state of step: PATCH .*replicationcontrollers/a .*\"replicas\":{ours.Sum(Expected)}}}");
+        var replicas = isScaled ? ours.Sum(Expected) : ours.Sum("^(deployments|statefulsets|replicasets) a: spec.replicas");
         return Is(difference.Cause, "^poddisruptionbudgets: (status.(expectedPods|desiredHealthy|disruptionsAllowed)|condition .*)$")
             && ours.Sum(Expected) == replicas && original.Sum(Expected) != replicas;
     }
