@@ -58,6 +58,8 @@ public readonly record struct ResourceAmounts
         _ => Others.GetValueOrDefault(name),
     };
 
+    internal long Get(in ResourceKey key) => key.IsCpu ? MilliCpu : key.IsMemory ? Memory : Get(key.Name);
+
     public ResourceAmounts With(string name, long amount) => name switch
     {
         Cpu => this with { MilliCpu = amount },
@@ -85,4 +87,19 @@ public readonly record struct ResourceAmounts
             Others = others,
         };
     }
+}
+
+/// <summary>The name of a resource that is looked up for every node. CPU and memory then need no comparison of names.</summary>
+internal readonly struct ResourceKey(string name)
+{
+    private readonly bool _alwaysCounts = name is ResourceAmounts.Cpu or ResourceAmounts.MemoryName or ResourceAmounts.EphemeralStorageName;
+
+    public string Name { get; } = name;
+
+    public bool IsCpu { get; } = name == ResourceAmounts.Cpu;
+
+    public bool IsMemory { get; } = name == ResourceAmounts.MemoryName;
+
+    /// <summary>Huge pages and extended resources only count in the scores of pods that request them.</summary>
+    public bool CountsInScore(long requested) => _alwaysCounts || requested > 0;
 }

@@ -10,7 +10,7 @@ public sealed class NodeResourcesBalancedAllocation(IReadOnlyList<string> resour
 {
     public const string PluginName = "NodeResourcesBalancedAllocation";
 
-    private readonly string[] _resources = [.. resources];
+    private readonly ResourceKey[] _resources = [.. resources.Select(name => new ResourceKey(name))];
 
     public static IReadOnlyList<string> DefaultResources { get; } = [ResourceAmounts.Cpu, ResourceAmounts.MemoryName];
 
@@ -42,14 +42,15 @@ public sealed class NodeResourcesBalancedAllocation(IReadOnlyList<string> resour
         Span<double> before = stackalloc double[_resources.Length];
         Span<double> after = stackalloc double[_resources.Length];
         var count = 0;
-        foreach (var name in _resources)
+        foreach (var key in _resources)
         {
-            if (!ScoringStrategy.Counts(name, pod.Requests)) continue;
-            var (used, has) = (node.Requested.Get(name), node.Allocatable.Get(name));
-            if (has == 0) (used, has) = DynamicResources.UsageOf(state, name, node);
+            var asked = pod.Requests.Get(key);
+            if (!key.CountsInScore(asked)) continue;
+            var (used, has) = (node.Requested.Get(key), node.Allocatable.Get(key));
+            if (has == 0) (used, has) = DynamicResources.UsageOf(state, key.Name, node);
             if (has == 0) continue;
             before[count] = Math.Min(1, (double)used / has);
-            after[count++] = Math.Min(1, (double)(used + pod.Requests.Get(name)) / has);
+            after[count++] = Math.Min(1, (double)(used + asked) / has);
         }
 
         return (Scores.Max / 2) + (((Scores.Max / 2) + Balance(after[..count]) - Balance(before[..count])) / 2);

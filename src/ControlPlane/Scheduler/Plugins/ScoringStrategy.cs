@@ -22,6 +22,8 @@ public enum ScoringStrategyType
 /// <param name="Resources">The resources that count, with their weights.</param>
 public sealed record ScoringStrategy(ScoringStrategyType Type, ImmutableArray<(string Name, long Weight)> Resources)
 {
+    private readonly (ResourceKey Key, long Weight)[] _resources = [.. Resources.Select(r => (new ResourceKey(r.Name), r.Weight))];
+
     public static ScoringStrategy Default { get; } = new(ScoringStrategyType.LeastAllocated,
         [(ResourceAmounts.Cpu, 1), (ResourceAmounts.MemoryName, 1)]);
 
@@ -52,14 +54,14 @@ public sealed record ScoringStrategy(ScoringStrategyType Type, ImmutableArray<(s
     public long Score(PodInfo pod, NodeInfo node, CycleState? state = null)
     {
         long score = 0, weights = 0;
-        var asked = pod.ScoredRequests;
-        foreach (var (name, weight) in Resources)
+        foreach (var (key, weight) in _resources)
         {
-            if (!Counts(name, asked)) continue;
-            var (used, has) = (node.NonZeroRequested.Get(name), node.Allocatable.Get(name));
-            if (has == 0) (used, has) = DynamicResources.UsageOf(state, name, node);
+            var asked = pod.ScoredRequests.Get(key);
+            if (!key.CountsInScore(asked)) continue;
+            var (used, has) = (node.NonZeroRequested.Get(key), node.Allocatable.Get(key));
+            if (has == 0) (used, has) = DynamicResources.UsageOf(state, key.Name, node);
             if (has == 0) continue;
-            var part = Part(used + asked.Get(name), has);
+            var part = Part(used + asked, has);
             if (part == 0 && Shape is not null) continue;
             score += part * weight;
             weights += weight;
@@ -68,10 +70,6 @@ public sealed record ScoringStrategy(ScoringStrategyType Type, ImmutableArray<(s
         if (weights == 0) return 0;
         return Shape is null ? score / weights : (long)Math.Round((double)score / weights, MidpointRounding.AwayFromZero);
     }
-
-    /// <summary>Huge pages and extended resources only count for pods that request them.</summary>
-    internal static bool Counts(string name, in ResourceAmounts requested) =>
-        name is ResourceAmounts.Cpu or ResourceAmounts.MemoryName or ResourceAmounts.EphemeralStorageName || requested.Get(name) > 0;
 
     private static (string Name, long Weight) ReadResource(YamlObject resource)
     {

@@ -44,7 +44,11 @@ internal sealed class Configurations(Draw draw)
 
     private object Plugins() => new
     {
-        multiPoint = new { enabled = Weighted(2), disabled = Named(1, "ImageLocality", "DefaultPreemption", "VolumeZone", "VolumeRestrictions") },
+        multiPoint = new
+        {
+            enabled = Weighted(2),
+            disabled = Named(1, "ImageLocality", "DefaultPreemption", "VolumeZone", "VolumeRestrictions"),
+        },
         filter = new { enabled = Named(2, Filtering), disabled = Named(1, Filtering) },
         score = new { enabled = Weighted(3), disabled = Named(2, [.. Scoring, "*"]) },
     };

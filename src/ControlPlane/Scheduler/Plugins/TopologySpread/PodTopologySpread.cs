@@ -1,7 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Rules;
-using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins.TopologySpread;
 
@@ -17,7 +16,8 @@ internal sealed class PodTopologySpread(SpreadArguments arguments, PodSelectors 
     public const string MissingLabel = Reason + " (missing required label)";
     private const string ScoreNote = PluginName + "/score";
 
-    private readonly PodSpec _defaults = new() { TopologySpreadConstraints = arguments.Defaults };
+    private readonly IReadOnlyList<SpreadConstraint> _hardDefaults = arguments.DefaultsFor(SpreadArguments.Hard);
+    private readonly IReadOnlyList<SpreadConstraint> _softDefaults = arguments.DefaultsFor(SpreadArguments.Soft);
 
     public string Name => PluginName;
 
@@ -76,7 +76,7 @@ internal sealed class PodTopologySpread(SpreadArguments arguments, PodSelectors 
     private IReadOnlyList<SpreadConstraint> ConstraintsOf(PodInfo pod, string whenUnsatisfiable)
     {
         if (HasOwnConstraints(pod)) return SpreadConstraint.Of(pod, pod.Spec, whenUnsatisfiable);
-        var defaults = SpreadConstraint.Of(pod, _defaults, whenUnsatisfiable);
+        var defaults = whenUnsatisfiable == SpreadArguments.Hard ? _hardDefaults : _softDefaults;
         return defaults.Count > 0 && selectors.PeersOf(pod) is { } peers ? [.. defaults.Select(c => c with { Selector = peers })] : [];
     }
 }

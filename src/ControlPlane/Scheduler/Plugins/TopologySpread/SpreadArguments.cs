@@ -37,6 +37,10 @@ internal sealed record SpreadArguments(IReadOnlyList<TopologySpreadConstraint> D
         };
     }
 
+    /// <summary>The default constraints of one kind, still without a selector.</summary>
+    public IReadOnlyList<SpreadConstraint> DefaultsFor(string whenUnsatisfiable) =>
+        SpreadConstraint.Of(new Pod(), new PodSpec { TopologySpreadConstraints = Defaults }, whenUnsatisfiable);
+
     private static TopologySpreadConstraint ReadConstraint(YamlObject entry)
     {
         var constraint = new TopologySpreadConstraint
