@@ -24,6 +24,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Scheduler.Tests;
 using MiniKube.Twins.Tests.Scheduler.Answers;
 using MiniKube.Twins.Tests.Scheduler.Inputs;
+using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Twins.Tests.Scheduler.Replaying;
 
@@ -174,7 +175,7 @@ internal sealed class Replay : IAsyncDisposable
         _objects[$"{item["kind"]} {item["metadata"]!["name"]}"] = item;
         switch ((string)item["kind"]!)
         {
-            case "Node": _world.Watch.NodeAdded(Read<Node>(item)); break;
+            case "Node": _world.Watch.NodeAdded(Read<KubeNode>(item)); break;
             case "Pod": _world.Watch.PodAdded(PodOf(item)); break;
             case "Service": _services.Set(PodSelectors.Keep(Read<Service>(item))); break;
             case "ReplicationController": _controllers.Set(PodSelectors.Keep(Read<ReplicationController>(item))); break;
