@@ -55,7 +55,7 @@ public sealed class DaemonSetController : KeyedController
         var (known, _) = await _revisions.ClaimAsync(set, cancellationToken);
         var revisions = RevisionPlan.ForDaemonSet(set, template, known, pods.Select(DaemonPods.HashOf).OfType<string>().ToHashSet());
         var hash = DaemonPods.HashOf(revisions.Current)!;
-        if (revisions.HasDuplicates && await RelabelAsync(pods, hash, cancellationToken)) return;
+        if (revisions.Duplicates.Count > 0 && await RelabelAsync(pods, hash, cancellationToken)) return;
         if (!await _revisionWriter.TryApplyAsync(set, set.Spec.Selector, revisions, cancellationToken))
         {
             var collided = (set.Status ?? new()) with { CollisionCount = (set.Status?.CollisionCount ?? 0) + 1 };
@@ -66,7 +66,9 @@ public sealed class DaemonSetController : KeyedController
         EnqueueAt(key, NextAvailable(set, pods));
         try
         {
-            if (upToDate) await ActAsync(set, pods, hash, cancellationToken);
+            if (!upToDate) return;
+            await ActAsync(set, pods, hash, cancellationToken);
+            await _revisionWriter.DeleteAsync(revisions.Delete, cancellationToken);
         }
         finally
         {

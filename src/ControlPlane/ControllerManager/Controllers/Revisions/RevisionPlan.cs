@@ -15,7 +15,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
 /// <param name="Current">The revision of the current template.</param>
 /// <param name="Create">The current revision if it does not exist yet.</param>
 /// <param name="Update">The revisions that get a missing label, or a higher number because the template was reverted to them.</param>
-/// <param name="Delete">The oldest revisions beyond the history limit, and duplicates of the current one.</param>
+/// <param name="Delete">The oldest revisions beyond the history limit.</param>
 public sealed record RevisionPlan(ControllerRevision Current, ControllerRevision? Create, IReadOnlyList<ControllerRevision> Update,
     IReadOnlyList<ControllerRevision> Delete)
 {
@@ -25,8 +25,8 @@ public sealed record RevisionPlan(ControllerRevision Current, ControllerRevision
     private const string StatefulSetHashLabel = "controller.kubernetes.io/hash";
     private const int DefaultHistoryLimit = 10;
 
-    /// <summary>Whether a DaemonSet has several revisions with the current template.</summary>
-    public bool HasDuplicates { get; private init; }
+    /// <summary>The other revisions of a DaemonSet with the current template.</summary>
+    public IReadOnlyList<ControllerRevision> Duplicates { get; private init; } = [];
 
     /// <summary>Revisions that are in use do not count towards the history limit. A negative limit keeps all.</summary>
     /// <param name="inUse">The names of the revisions that pods still have.</param>
@@ -63,9 +63,9 @@ public sealed record RevisionPlan(ControllerRevision Current, ControllerRevision
         var limit = set.Spec?.RevisionHistoryLimit ?? DefaultHistoryLimit;
         var expired = old.Where(r => !inUse.Contains(r.Labels[PodLabel])).Take(limit < 0 ? 0 : old.Count - limit);
         var changed = (same.Count == 0 ? old : [.. old, current]).Except<ControllerRevision>(stored, ReferenceEqualityComparer.Instance);
-        return new RevisionPlan(current, same.Count == 0 ? current : null, [.. changed], [.. same.SkipLast(1), .. expired])
+        return new RevisionPlan(current, same.Count == 0 ? current : null, [.. changed], [.. expired])
         {
-            HasDuplicates = same.Count > 1,
+            Duplicates = [.. same.SkipLast(1)],
         };
     }
 

@@ -13,6 +13,7 @@ public sealed class RevisionWriter(KubeClient client, IEventRecorder events)
 {
     private readonly ResourceClient<ControllerRevision> _revisions = client.Resource<ControllerRevision>();
 
+    /// <summary>Does all but delete the revisions beyond the history limit.</summary>
     /// <param name="selector">The owner's selector, which must match a new revision.</param>
     /// <returns>False if another template has the name of the new revision. The owner must then raise its collision count.</returns>
     public async Task<bool> TryApplyAsync(IKubeObject owner, LabelSelector? selector, RevisionPlan plan,
@@ -20,7 +21,13 @@ public sealed class RevisionWriter(KubeClient client, IEventRecorder events)
     {
         if (plan.Create is { } created && !await TryCreateAsync(owner, selector, created, cancellationToken)) return false;
         foreach (var updated in plan.Update) await _revisions.UpdateAsync(updated, cancellationToken);
-        foreach (var old in plan.Delete)
+        await DeleteAsync(plan.Duplicates, cancellationToken);
+        return true;
+    }
+
+    public async Task DeleteAsync(IEnumerable<ControllerRevision> revisions, CancellationToken cancellationToken)
+    {
+        foreach (var old in revisions)
         {
             try
             {
@@ -32,8 +39,6 @@ public sealed class RevisionWriter(KubeClient client, IEventRecorder events)
                 // It is gone, or may be in use again. Its event enqueues the owner.
             }
         }
-
-        return true;
     }
 
     private async Task<bool> TryCreateAsync(

@@ -80,6 +80,7 @@ public sealed class StatefulSetController : KeyedController
             // The status must follow the existing pods even while a quota or a policy refuses the next one.
             if (!Statuses.Same(set.Status, status with { Conditions = set.Status?.Conditions }))
                 await Client.Resource<StatefulSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
+            if (!set.IsBeingDeleted) await _revisionWriter.DeleteAsync(revisions.Delete, cancellationToken);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MiniKube.ControllerManager.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
@@ -43,10 +44,9 @@ public sealed class RevisionTests
         await using var client = new InMemoryApi().Client("test");
         var revisions = client.Resource<ControllerRevision>();
         var stale = await revisions.CreateAsync(new ControllerRevision { Metadata = Name, Revision = 1 }, default);
-        var current = await revisions.UpdateAsync(stale with { Revision = 3 }, default);
+        await revisions.UpdateAsync(stale with { Revision = 3 }, default);
 
-        var plan = new RevisionPlan(current, null, [], [stale]);
-        await new RevisionWriter(client, new NoEvents()).TryApplyAsync(new DaemonSet { Metadata = Name }, Web, plan, default);
+        await new RevisionWriter(client, new NoEvents()).DeleteAsync([stale], default);
 
         Assert.NotNull(await revisions.FindAsync("default", "web", default));
     }
@@ -117,6 +117,25 @@ public sealed class RevisionTests
 
         await world.Api.UntilAsync(() => world.All<ControllerRevision>() is [{ Name: "copy" }], "the deletion of the duplicate");
         Assert.Equal((pod.Uid, "copy"), world.All<Pod>().Select(p => (p.Uid, p.Labels[RevisionPlan.PodLabel])).Single());
+    }
+
+    [Fact]
+    public async Task A_DaemonSet_keeps_its_history_while_its_pods_are_refused()
+    {
+        await using var world = new ControllerWorld(new() { Process = new() { Controllers = ["daemonset-controller"] } });
+        world.Api.OnWrite = (kind, _) => { if (kind.Kind == "Pod") throw ApiErrors.BadRequest("refused"); };
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" } });
+        await world.CreateAsync(Stored("old", "v1", 1));
+        await world.UntilCachedAsync<Node>(_ => true);
+        await world.UntilCachedAsync<ControllerRevision>(_ => true);
+
+        await world.CreateAsync(
+            new DaemonSet { Metadata = Name, Spec = new() { Selector = Web, Template = Template("v2"), RevisionHistoryLimit = 0 } });
+        await world.UntilCachedAsync<DaemonSet>(s => s.Status?.DesiredNumberScheduled == 1);
+        Assert.Equal(2, world.All<ControllerRevision>().Count);
+
+        world.Api.OnWrite = (_, _) => { };
+        await world.Api.UntilAsync(() => world.All<ControllerRevision>().Count == 1, "the deletion of the old revision");
     }
 
     [Fact]
