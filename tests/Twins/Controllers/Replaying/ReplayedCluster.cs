@@ -34,12 +34,14 @@ internal sealed class ReplayedCluster : IStoryCluster
     };
 
     private readonly StoryClock _clock = new(Start.AddSeconds(-2.5));
+    private readonly Story _story;
     private readonly StoryStore _store;
     private readonly StoryApi _api;
     private DateTimeOffset _nextHeartbeat;
 
-    private ReplayedCluster(Action<string>? log)
+    private ReplayedCluster(Story story, Action<string>? log)
     {
+        _story = story;
         _store = new StoryStore(_clock);
         _api = new StoryApi(_store, path => MetricsApi.Answer(this, path), log is null ? null : line => log($"{Elapsed,7:0.000} {line}"));
         Api = new HttpClient(_api) { BaseAddress = new Uri("http://cluster"), Timeout = Timeout.InfiniteTimeSpan };
@@ -60,7 +62,7 @@ internal sealed class ReplayedCluster : IStoryCluster
 
     /// <param name="log">Receives a line for each write.</param>
     public static Task<List<Answer>> PlayAsync(Story story, Action<string>? log) =>
-        Task.Run(() => new ReplayedCluster(log).RunAsync(story));
+        Task.Run(() => new ReplayedCluster(story, log).RunAsync());
 
     public IReadOnlyList<JsonObject> Objects(string plural, string ns) =>
         [.. _store.Documents(plural).Where(o => StoryClusters.StoryOf(o) == ns)];
@@ -79,16 +81,16 @@ internal sealed class ReplayedCluster : IStoryCluster
 
     public bool IsAtRest(string ns, DateTimeOffset since) => true;
 
-    private static async Task RunUntilIdleAsync()
+    private async Task RunUntilIdleAsync()
     {
         for (var turns = 0; ThreadPool.PendingWorkItemCount > 0; turns++)
         {
-            if (turns == MaxTurns) throw new InvalidOperationException("The controllers do not come to rest.");
+            if (turns == MaxTurns) throw new InvalidOperationException($"The controllers do not come to rest in story {_story.Seed}.");
             await Task.Yield();
         }
     }
 
-    private async Task<List<Answer>> RunAsync(Story story)
+    private async Task<List<Answer>> RunAsync()
     {
         await this.SetUpAsync(Manifests.Node(Story.SharedNode, Story.SharedNode));
         await using var client = Connect("informers");
@@ -101,7 +103,7 @@ internal sealed class ReplayedCluster : IStoryCluster
         var running = context.RunAsync(ControllerTable.For(Options).Where(c => StoryClusters.Controllers.Contains(c.Name)), stop.Token);
         try
         {
-            return await new Player(this, $"story{story.Seed}run0", Start).PlayAsync(story);
+            return await new Player(this, $"story{_story.Seed}run0", Start).PlayAsync(_story);
         }
         finally
         {
