@@ -47,7 +47,7 @@ marked-not-ready:
 - look 12
 
 evicted-by-api:
-- simulate: {stop-delay: "1h"}
+- simulate: {stop-delay: 1h}
 - start: {containers: [{name: c, run: deaf}]}
 - to Ready
 - POST pods/p/eviction: {apiVersion: policy/v1, kind: Eviction, metadata: {name: p}}

@@ -55,7 +55,7 @@ probe-variables:
 - wait Ready
 
 ready-while-stopping:
-- simulate: {stop-delay: "1h"}
+- simulate: {stop-delay: 1h}
 - start: {terminationGracePeriodSeconds: 12, containers: [{name: c, run: deaf}]}
 - to Ready; delete; look 6; wait Released
 

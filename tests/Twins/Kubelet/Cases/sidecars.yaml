@@ -34,7 +34,7 @@ sidecar-not-ready:
 - wait c:running; touch ok; wait Ready
 
 sidecar-deaf-main:
-- simulate: {stop-delay: "1h"}
+- simulate: {stop-delay: 1h}
 - start: {initContainers: [{name: s, restartPolicy: Always, lifecycle: {preStop: {run: "true"}}}], containers: [{name: c, run: deaf}]}
 - to Ready; delete; wait Released
 

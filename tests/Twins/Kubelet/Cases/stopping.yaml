@@ -44,12 +44,12 @@ grace-shortened-in-hook:
 - to Ready; delete 30; to preStop; sleep 2; delete 4; wait Released
 
 grace-longer:
-- simulate: {stop-delay: "1h"}
+- simulate: {stop-delay: 1h}
 - start: {terminationGracePeriodSeconds: 2, containers: [{name: c, run: deaf}]}
 - to Ready; delete 12; wait Released
 
 grace-zero-in-spec:
-- simulate: {stop-delay: "1h"}
+- simulate: {stop-delay: 1h}
 - start: {terminationGracePeriodSeconds: 0, containers: [{name: c, run: deaf, lifecycle: {preStop: {run: "true"}}}]}
 - to Ready; delete; wait Released
 
@@ -65,7 +65,7 @@ force:
 - delete 0; sleep 10
 
 force-with-finalizer:
-- simulate: {stop-delay: "1h"}
+- simulate: {stop-delay: 1h}
 - start:
     terminationGracePeriodSeconds: 20
     containers:
@@ -93,12 +93,12 @@ deadline:
 - limit 90; wait Ended; look 3
 
 deadline-in-init:
-- simulate: {keep-running.i: true, stop-delay.i: "1h"}
+- simulate: {keep-running.i: true, stop-delay.i: 1h}
 - start: {activeDeadlineSeconds: 5, initContainers: [{name: i, run: deaf}], containers: [{name: c}]}
 - limit 90; wait Ended; look 3
 
 ready-after-deadline:
-- simulate: {stop-delay: "1h"}
+- simulate: {stop-delay: 1h}
 - start: {containers: [{name: c, run: deaf}]}
 - to Ready; sleep 2
 - PATCH pods/p: {spec: {activeDeadlineSeconds: 1}}

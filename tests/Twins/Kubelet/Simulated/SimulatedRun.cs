@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Simulator.Behaviors;
 using MiniKube.Node.Simulator.Pods;
