@@ -119,7 +119,7 @@ deleted-while-killed:
 
 deleted-before-started:
 - start: {containers: [{name: c, run: deaf, startupProbe: {run: "false", failureThreshold: 99}}]}
-- to c:running; delete; look 5; wait Released
+- to c:running; sleep 4; delete; look 5; wait Released
 
 stopped-mid-init-exits-0:
 - start: {restartPolicy: Never, initContainers: [{name: i}], containers: [{name: c}]}

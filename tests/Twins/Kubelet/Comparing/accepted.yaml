@@ -68,7 +68,6 @@
 
 - {name: first-probe, case: probe-first-ready|probe-request|probe-cadence, field: 'shorter wait\d .*'}
 - {name: first-probe, case: probe-variables, field: 'journal: probe .*', ours: "1"}
-- {name: first-probe, case: deleted-before-started, field: 'event Warning Unhealthy .*Startup probe failed: ', original: absent}
 
 - name: restart-all-containers
   field: 'look\d+\.\w+\[\w+\]\.lastState'
