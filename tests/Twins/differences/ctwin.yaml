@@ -8,8 +8,9 @@
   kubernetes: >-
     If a Deployment is scaled to the size that its only active ReplicaSet has already, that keeps its old `desired-replicas` annotation.
     The Deployment then rolls out nothing until it is scaled again.
-  minikube: The annotation is updated, and the rollout continues.
-  gains: Whoever scales during a rollout, or has an autoscaler. The next release does not hang.
+    A paused Deployment can delete, as old history, the ReplicaSet that it has just scaled up.
+  minikube: The annotation is updated, and the rollout continues. A ReplicaSet that was scaled up is kept.
+  gains: Whoever scales or pauses during a rollout. The next release does not hang, and the pause keeps its pods.
 - component: controllers
   name: retries-within-a-minute
   kubernetes: >-
