@@ -63,7 +63,9 @@ public sealed class DaemonSetController : KeyedController
             return;
         }
 
-        EnqueueAt(key, NextAvailable(set, pods));
+        // As in Kubernetes, the next check is a whole minReadySeconds later, however soon a pod becomes available.
+        var minReady = set.Spec.MinReadySeconds ?? 0;
+        if (pods.Any(p => p.IsReady && !p.IsAvailable(minReady, Now))) EnqueueAfter(key, TimeSpan.FromSeconds(minReady));
         try
         {
             if (!upToDate) return;
@@ -108,9 +110,6 @@ public sealed class DaemonSetController : KeyedController
         });
         return others.Count > 0;
     }
-
-    private DateTimeOffset? NextAvailable(DaemonSet set, IEnumerable<Pod> pods) =>
-        pods.Select(p => p.AvailableAt(set.Spec?.MinReadySeconds ?? 0)).Where(at => at > Now).Min();
 
     private static bool Matters(Node old, Node now) =>
         !old.Labels.OrderBy(l => l.Key, StringComparer.Ordinal).SequenceEqual(now.Labels.OrderBy(l => l.Key, StringComparer.Ordinal))
