@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ControllerManager.Controllers.AttachDetach;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Meta;
@@ -106,9 +107,10 @@ internal sealed class Weaknesses(Trial trial, CopyGaps gaps)
         if (trial.During.Workloads[workload].FirstOrDefault(Moment.IsUnplaced) is { } pending)
             return OfScheduling(pending, trial.During, $"{refusal}, because a") with { Name = "budget" };
         var budgets = trial.During.Budgets
-            .Count(b => b.Namespace == blocked.Namespace && b.Spec?.Selector?.Matches(blocked.Labels) == true);
-        return new("budget", refusal, budgets > 1
-            ? "Let only one budget select its pods."
+            .FindAll(b => b.Namespace == blocked.Namespace && b.Spec?.Selector?.Matches(blocked.Labels) == true);
+        if (budgets.Count > 1) return new("budget", refusal, "Let only one budget select its pods.");
+        return new("budget", refusal, budgets.Exists(b => DisruptionPlan.FailureOf(b) is not null)
+            ? "Let the budget select only pods whose controller has replicas, or give it a number as minAvailable."
             : "Run more ready replicas than the budget needs, or give the budget maxUnavailable: 1.");
     }
 
