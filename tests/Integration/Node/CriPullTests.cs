@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
@@ -8,6 +9,7 @@ using static MiniKube.Integration.Tests.Node.ScriptedRegistry;
 namespace MiniKube.Integration.Tests.Node;
 
 /// <summary>containerd pulls the images, as in a cluster without <c>--multi-tenant</c>.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class CriPullTests : IAsyncLifetime
 {
     private static readonly AuthConfig Login = new() { Username = "me", Password = "right" };

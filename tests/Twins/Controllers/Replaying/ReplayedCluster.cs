@@ -16,7 +16,7 @@ namespace MiniKube.Twins.Tests.Controllers.Replaying;
 /// Our controllers for one story. The process has one worker thread, and no real timers or sockets. So the controllers are at rest when
 /// the thread pool has no work, and a story takes the same course however busy the machine is.
 /// </summary>
-internal sealed class ReplayedCluster : IStoryCluster
+internal sealed class ReplayedCluster : IStoryCluster, IDisposable
 {
     private const int MaxTurns = 100_000;
 
@@ -62,7 +62,17 @@ internal sealed class ReplayedCluster : IStoryCluster
 
     /// <param name="log">Receives a line for each write.</param>
     public static Task<List<Answer>> PlayAsync(Story story, Action<string>? log) =>
-        Task.Run(() => new ReplayedCluster(story, log).RunAsync());
+        Task.Run(async () =>
+        {
+            using var cluster = new ReplayedCluster(story, log);
+            return await cluster.RunAsync();
+        });
+
+    public void Dispose()
+    {
+        Api.Dispose();
+        _api.Dispose();
+    }
 
     public IReadOnlyList<JsonObject> Objects(string plural, string ns) =>
         [.. _store.Documents(plural).Where(o => StoryClusters.StoryOf(o) == ns)];

@@ -155,7 +155,7 @@ internal sealed partial class StoryWriter
         spec = new
         {
             capacity = new { storage = $"{number}Gi" },
-            accessModes = new[] { "ReadWriteOnce" },
+            accessModes = (string[])["ReadWriteOnce"],
             storageClassName = Story.Namespace,
             persistentVolumeReclaimPolicy = OneOf("Retain", "Retain", "Delete"),
             csi = new { driver = "disks.example.com", volumeHandle = $"disk{number}" },

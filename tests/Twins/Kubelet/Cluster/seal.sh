@@ -7,6 +7,7 @@ if [ -z "${MK_TWIN_WORK:-}" ]; then
   MK_TWIN_WORK=$(mktemp -d /var/lib/mk-twin.XXXXXX)
   export MK_TWIN_WORK
   chmod 755 "$MK_TWIN_WORK"
+  # shellcheck disable=SC2317 # The trap calls it.
   clean_up() {
     for tree in $(findmnt -rno TARGET -t cgroup,cgroup2); do
       group=$tree/${MK_TWIN_WORK##*/}

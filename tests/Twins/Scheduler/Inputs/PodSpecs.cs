@@ -111,8 +111,10 @@ internal sealed class PodSpecs(Draw draw, IReadOnlyList<string> apps, IReadOnlyL
     private object NodeAffinity()
     {
         var terms = draw.Chance(0.02, 0.05)
-            ? draw.Some(() => new { matchFields =
-                draw.Some(() => Requirement("metadata.name", "In", draw.Of([.. nodes.Take(4), "gone"]))) })
+            ? draw.Some(() => new
+            {
+                matchFields = draw.Some(() => Requirement("metadata.name", "In", draw.Of([.. nodes.Take(4), "gone"]))),
+            })
             : draw.Maybe(0.1, 0.2, () => draw.Some(() => new { matchExpressions = draw.Some(Expression) }));
         return Rules(terms is null ? null : new { nodeSelectorTerms = terms }, draw.Maybe(0.1, 0.3,
             () => draw.Some(() => new { weight = draw.Of(1, 30, 100), preference = new { matchExpressions = new[] { Expression() } } })));
