@@ -27,6 +27,7 @@ plan_part() { # name of a part, in lower case
     quick) echo "3 Quick $(unit_projects),Architecture,Twins,Simulation,Fuzzing" ;;
     unit) echo "3 Unit $(unit_projects)" ;;
     architecture) echo "3 Architecture Architecture" ;;
+    twins) echo "3 Twins Twins" ;;
     clusters) echo "4 Clusters Clusters" ;;
     testing)
       echo "3 Testing Testing,Clusters FullyQualifiedName!~MiniKube.Store."

@@ -11,11 +11,8 @@ namespace MiniKube.Twins.Tests.Common;
 /// <param name="Gains">The user who gains by the difference, and how.</param>
 internal sealed record KnownDifference(string Component, string Name, string Kubernetes, string MiniKube, string Gains)
 {
-    public static IReadOnlyList<KnownDifference> All { get; } =
-    [
-        .. Directory.GetFiles(Path.Combine(TwinFiles.Folder, "differences"), "*.yaml").Order().SelectMany(file =>
-            JsonSerializer.Deserialize<KnownDifference[]>(YamlDocuments.ToJson(File.ReadAllBytes(file)), JsonSerializerOptions.Web)!),
-    ];
+    public static IReadOnlyList<KnownDifference> All { get; } = JsonSerializer.Deserialize<KnownDifference[]>(
+        YamlDocuments.ToJson(File.ReadAllBytes(Path.Combine(TwinFiles.Folder, "differences.yaml"))), JsonSerializerOptions.Web)!;
 
     /// <summary>A twin accepts a difference only while the list has an entry of its name.</summary>
     public static bool IsListed(string component, string name) => All.Any(entry => entry.Component == component && entry.Name == name);

@@ -99,3 +99,6 @@
 - {name: address-of-dead-sandbox, case: restart-finished, field: 'look1\.podIPs?', original: absent}
 
 - {name: node-name-in-hosts, case: names-host, field: "journal: (NODEIP\tNODE)?"}
+
+# The sandbox dies while the original has not yet reported the sidecar's restart.
+- {name: current-statuses, case: seed-228, field: 'look2\.initContainerStatuses\[k\]\.(lastState|restartCount)'}
