@@ -14,6 +14,7 @@ public sealed class TaintEvictionController : KeyedController
     private const string Reason = "DeletionByTaintManager";
 
     private readonly ILister<Pod> _pods;
+    private readonly ILister<Node> _nodes;
 
     /// <summary>By node, its NoExecute taints. Those of <c>kubectl taint</c> have no time, so the time when they were first seen
     /// is used.</summary>
@@ -39,7 +40,9 @@ public sealed class TaintEvictionController : KeyedController
         _started = Now;
         var pods = Watch<Pod>().IndexByNode();
         _pods = pods.Lister;
-        Watch<Node>().AddHandler(Observe, (_, node) => Observe(node), node => _taints.TryRemove(node.Name, out _));
+        var nodes = Watch<Node>();
+        _nodes = nodes.Lister;
+        nodes.AddHandler(Observe, (_, node) => Observe(node), node => ForgetIfGone(node.Name));
         pods.AddHandler(EnqueueIfTainted, PodUpdated, PodDeleted);
     }
 
@@ -112,7 +115,14 @@ public sealed class TaintEvictionController : KeyedController
     {
         _boundAt.TryRemove(pod.Uid, out _);
         Queue.CancelDelay(pod.Key);
+        ForgetIfGone(pod.Spec?.NodeName ?? "");
         if (_failures.ContainsKey(pod.Key) || _waiting.ContainsKey(pod.Key)) Queue.Add(pod.Key);
+    }
+
+    /// <summary>The deletion of a node does not cancel the eviction of its pods.</summary>
+    private void ForgetIfGone(string node)
+    {
+        if (_taints.ContainsKey(node) && _nodes.Get(null, node) is null && _pods.OnNode(node).Count == 0) _taints.TryRemove(node, out _);
     }
 
     private void EnqueueIfTainted(Pod pod)

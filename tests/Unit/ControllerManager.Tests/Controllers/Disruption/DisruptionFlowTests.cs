@@ -141,4 +141,25 @@ public sealed class DisruptionFlowTests
 
         await world.UntilCachedAsync<Pod>(p => p.Condition(DisruptionTarget.Type)?.Reason == "DeletionByTaintManager");
     }
+
+    [Fact]
+    public async Task The_deletion_of_a_node_does_not_cancel_an_eviction()
+    {
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var options = new ControllerManagerOptions { Process = new() { Controllers = ["taint-eviction-controller"] } };
+        await using var world = new ControllerWorld(options, time: time);
+        var pod = WholePod("p");
+        await world.CreateAsync(
+            pod with { Spec = pod.Spec! with { Tolerations = [new() { Operator = "Exists", TolerationSeconds = 9 }] } });
+        await world.UntilCachedAsync<Pod>(p => p.Name == "p");
+        var node = await world.CreateAsync(FirstNode with { Spec = new() { Taints = [new() { Key = "k", Effect = "NoExecute" }] } });
+        await world.UntilCachedAsync<Node>(n => n.Name == node.Name);
+        await world.DeleteAsync(node);
+        await world.CreateAsync(new Node { Metadata = new() { Name = "marker" } });
+        await world.UntilCachedAsync<Node>(n => n.Name == "marker");
+
+        var evicted = world.Api.UntilAsync(() => world.All<Pod>().All(p => p.IsBeingDeleted), "the eviction");
+        for (; !evicted.IsCompleted; await Task.Yield()) time.Advance(TimeSpan.FromSeconds(1));
+        await evicted;
+    }
 }
