@@ -136,9 +136,23 @@ public sealed class StoredFormatTests
         // The last API server removes this slice when it stops, and a controller publishes the authority that the test has replaced.
         if (name is "/apis/discovery.k8s.io/v1/endpointslices default/kubernetes" or "/api/v1/configmaps kept/kube-root-ca.crt") return [];
         var isUpdated = !JsonNode.DeepEquals(metadata["resourceVersion"], served["metadata"]!["resourceVersion"]);
-        return isUpdated && (string?)metadata["namespace"] != Kept
-            ? Missing(metadata["uid"], served["metadata"]!["uid"], name + " uid")
-            : Missing(recorded, served, name);
+        if (isUpdated && (string?)metadata["namespace"] != Kept) return Missing(metadata["uid"], served["metadata"]!["uid"], name + " uid");
+
+        // A node adds the members that an earlier release did not report. That write must keep every recorded value.
+        var hasGainedStatus = name.StartsWith("/api/v1/pods ", StringComparison.Ordinal)
+            && Missing(served["status"], recorded["status"], "").Any();
+        return Missing(hasGainedStatus ? WithoutTimeOfStatus(recorded) : recorded, served, name);
+    }
+
+    /// <summary>The object without the two members that any write of its status changes.</summary>
+    private static JsonNode WithoutTimeOfStatus(JsonNode recorded)
+    {
+        var copy = recorded.DeepClone();
+        var metadata = copy["metadata"]!.AsObject();
+        metadata.Remove("resourceVersion");
+        foreach (var manager in metadata["managedFields"]!.AsArray().Where(entry => (string?)entry!["subresource"] == "status"))
+            manager!.AsObject().Remove("time");
+        return copy;
     }
 
     /// <summary>The recorded values that are not served. Members may have been added, such as new defaults.</summary>
