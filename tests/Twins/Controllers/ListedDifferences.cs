@@ -24,6 +24,7 @@ internal static class ListedDifferences
         ("current-statuses", EndedPodStaysEndpoint),
         ("claims-and-volumes", DeletedClaimIsBound),
         ("careful-deletions", DeletedOwnerCreatesRevision),
+        ("careful-deletions", ClaimKeepsOutdatedOwner),
     ];
 
     /// <param name="ours">All our facts after the step.</param>
@@ -38,6 +39,7 @@ internal static class ListedDifferences
             previous is { ListedAs: "job-status-during-backoff", Cause: "pods: finalizers" } && previous.Step == difference.Step - 1);
         if (wasCountedLate && Is(difference.Fact, @"^state of pod: \S+ v1 Pending(?!.*terminating)"))
             return "job-status-during-backoff";
+        if (IsLostWithOutdatedOwner(difference, new Facts(original), earlier)) return "careful-deletions";
         return Array.Find(Rules, rule => rule.Matches(difference, new Facts(ours), new Facts(original))).Name;
     }
 
@@ -148,6 +150,35 @@ internal static class ListedDifferences
         Is(difference.Cause, "^(controllerrevisions: .*|statefulsets: status.(current|update)Revision)$")
         && original.Has("^(statefulsets|daemonsets) a: finalizers = .*foregroundDeletion") && original.Has("^controllerrevisions ")
         && !ours.Has("^controllerrevisions ");
+
+    /// <summary>The original corrects the owner of a claim only when its StatefulSet no longer waits for a pod.</summary>
+    private static bool ClaimKeepsOutdatedOwner(Difference difference, Facts ours, Facts original)
+    {
+        var pod = Regex.Match(difference.Fact,
+            @"^(?:persistentvolumeclaims data-|events a: StatefulSet SuccessfulUpdate .* Pod )a-(\d+)(?:: ownerReferences| in) ");
+        if (!pod.Success) return false;
+        var ordinal = int.Parse(pod.Groups[1].Value, CultureInfo.InvariantCulture);
+        var isWaiting = Enumerable.Range(0, ordinal).Any(lower => !IsServing(lower))
+            || (original.Has($@"^state of pod: a-{ordinal} v\d (?!Pending)") && !IsServing(ordinal));
+        return isWaiting && (OnlyOriginalHas("Pod") || OnlyOriginalHas("StatefulSet"));
+
+        bool IsServing(int number) => original.Has($@"^state of pod: a-{number} v\d Running ready(?! terminating)");
+
+        bool OnlyOriginalHas(string kind)
+        {
+            var owner = $"^persistentvolumeclaims data-a-{ordinal}: ownerReferences = .*kind: {kind},";
+            return original.Has(owner) && !ours.Has(owner);
+        }
+    }
+
+    /// <summary>The original has deleted a claim together with the owner that ours had removed.</summary>
+    private static bool IsLostWithOutdatedOwner(Difference difference, Facts original, IEnumerable<Difference> earlier)
+    {
+        var claim = difference.Fact.Split(": ")[0] + ": ";
+        var hadOutdatedOwner = earlier.Any(previous => previous is { ListedAs: "careful-deletions", IsOurs: false }
+            && previous.Fact.StartsWith(claim + "ownerReferences", StringComparison.Ordinal));
+        return difference.IsOurs && hadOutdatedOwner && !original.Has($"^{claim}");
+    }
 
     private static bool Is(string text, string pattern) => Regex.IsMatch(text, pattern);
 

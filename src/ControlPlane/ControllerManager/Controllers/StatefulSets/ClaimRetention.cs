@@ -24,14 +24,23 @@ public static class ClaimRetention
         // An object can have only one controller. A claim that belongs to another one is not deleted with this set.
         if (!owners.Exists(r => r.Controller == true))
         {
-            var isScaledAway = !StatefulPods.IsWanted(set, StatefulPods.OrdinalOf(set, pod)!.Value);
-            if (policy?.WhenScaled == Delete && isScaledAway) owners.Add(ControllerReference.To(pod));
+            if (IsDeletedWithPod(set, pod)) owners.Add(ControllerReference.To(pod));
             else if (policy?.WhenDeleted == Delete) owners.Add(ControllerReference.To(set));
         }
 
         return owners.Select(r => (r.Uid, r.Controller)).ToHashSet().SetEquals(current.Select(r => (r.Uid, r.Controller)))
             ? null
             : claim with { Metadata = (claim.Metadata ?? new ObjectMeta()) with { OwnerReferences = owners } };
+    }
+
+    /// <summary>Whether the claim would be deleted with the set or the pod, although the policy says to keep it.</summary>
+    public static bool IsAtRisk(StatefulSet set, Pod pod, PersistentVolumeClaim claim)
+    {
+        var owners = claim.Metadata?.OwnerReferences ?? [];
+        var isKeptWithoutSet = set.Spec?.PersistentVolumeClaimRetentionPolicy?.WhenDeleted != Delete;
+        var hasWrongSet = isKeptWithoutSet && owners.Any(r => r.Uid == set.Uid);
+        var hasWrongPod = owners.Any(r => r.Uid == pod.Uid) && !IsDeletedWithPod(set, pod);
+        return hasWrongSet || hasWrongPod;
     }
 
     /// <summary>Whether the policy may ask for a deletion that cannot happen, because the claim belongs to something else.</summary>
@@ -45,6 +54,10 @@ public static class ClaimRetention
     /// <summary>Whether the claim is about to be deleted, because an earlier pod was scaled away. The new pod must not get it.</summary>
     public static bool IsStale(StatefulSet set, Pod pod, PersistentVolumeClaim claim) =>
         set.Spec?.PersistentVolumeClaimRetentionPolicy?.WhenScaled == Delete && HasStaleOwner(claim, pod);
+
+    private static bool IsDeletedWithPod(StatefulSet set, Pod pod) =>
+        set.Spec?.PersistentVolumeClaimRetentionPolicy?.WhenScaled == Delete
+        && !StatefulPods.IsWanted(set, StatefulPods.OrdinalOf(set, pod)!.Value);
 
     private static bool HasStaleOwner(PersistentVolumeClaim claim, IKubeObject owner)
     {

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Events;
@@ -68,6 +69,25 @@ internal sealed class StatefulPodWriter(KubeClient client, IEventRecorder events
         });
     }
 
+    /// <summary>Corrects the claims that would be deleted against the retention policy.</summary>
+    /// <returns>Whether a claim has changed, so that the cache is out of date.</returns>
+    public async Task<bool> ProtectClaimsAsync(StatefulSet set, IEnumerable<Pod> pods, CancellationToken cancellationToken)
+    {
+        var hasChanged = false;
+        foreach (var pod in pods.Where(p => StatefulPods.OrdinalOf(set, p) is not null))
+        {
+            var claims = CachedClaims(set, pod).FindAll(claim => ClaimRetention.IsAtRisk(set, pod, claim));
+            if (!HaveWrongOwners(set, pod, claims)) continue;
+            // Kubernetes records an event only when it verifies a running pod that the set wants.
+            var isRecorded = pod.Phase == PodPhase.Running && StatefulPods.IsWanted(set, StatefulPods.OrdinalOf(set, pod)!.Value);
+            await (isRecorded ? RecordAsync("Update", set, pod, CorrectAsync) : CorrectAsync());
+
+            async Task CorrectAsync() => hasChanged |= await CorrectOwnersAsync(set, pod, claims, cancellationToken);
+        }
+
+        return hasChanged;
+    }
+
     /// <summary>Corrects the owners of the claims of a pod that is scaled away.</summary>
     /// <param name="isLastChance">Whether the pod is deleted next. The cache may be out of date, so it is not used then.</param>
     public async Task CondemnAsync(StatefulSet set, Pod pod, bool isLastChance, CancellationToken cancellationToken)
@@ -128,8 +148,11 @@ internal sealed class StatefulPodWriter(KubeClient client, IEventRecorder events
         }
     }
 
-    private async Task CorrectOwnersAsync(StatefulSet set, Pod pod, List<PersistentVolumeClaim> claims, CancellationToken cancellationToken)
+    /// <returns>Whether a claim has changed. It has not if a webhook restores its owners.</returns>
+    private async Task<bool> CorrectOwnersAsync(StatefulSet set, Pod pod, List<PersistentVolumeClaim> claims,
+        CancellationToken cancellationToken)
     {
+        var hasChanged = false;
         foreach (var claim in claims)
         {
             // The misspelling is that of Kubernetes, and people search for it.
@@ -138,8 +161,11 @@ internal sealed class StatefulPodWriter(KubeClient client, IEventRecorder events
                     + "OwnerReference that acts as a manging controller, the retention policy is ignored for this claim");
             if (ClaimRetention.Correct(set, pod, claim) is not { } corrected) continue;
             await RequireUnchangedAsync(set, cancellationToken);
-            await _claims.UpdateAsync(corrected, cancellationToken);
+            var stored = await _claims.UpdateAsync(corrected, cancellationToken);
+            hasChanged |= stored.Metadata?.ResourceVersion != claim.Metadata?.ResourceVersion;
         }
+
+        return hasChanged;
     }
 
     /// <summary>A claim that was just orphaned must not get its owner back, or it would be deleted with the set.</summary>

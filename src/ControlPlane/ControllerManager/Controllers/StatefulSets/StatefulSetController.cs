@@ -62,6 +62,8 @@ public sealed class StatefulSetController : KeyedController
         EnqueueAt(key, pods.Select(p => p.AvailableAt(set.Spec.MinReadySeconds ?? 0)).Where(at => at > now).Min());
         try
         {
+            // Unlike Kubernetes, this does not wait for lower pods to become available. A changed claim enqueues the set again.
+            if (!set.IsBeingDeleted && await _writer.ProtectClaimsAsync(set, pods, cancellationToken)) return;
             var currentTemplate = new Lazy<PodTemplateSpec>(() => current.Template() ?? template);
             await InBatchesAsync(set, plan.Replicas, replica => ApplyAsync(set, replica,
                 () => replica.Revision == update ? template : currentTemplate.Value, cancellationToken));

@@ -106,6 +106,31 @@ public sealed class StatefulSetFlowTests
         await world.UntilCachedAsync<Pod>(p => p.Name == "other" && p.ControllerRef is null);
     }
 
+    [Theory]
+    [InlineData("StatefulSet", 2, "Retain")]
+    [InlineData("StatefulSet", 1, "Retain")]
+    [InlineData("Pod", 2, "Delete")]
+    [InlineData("Pod", 1, "Retain")]
+    public async Task A_claim_that_is_to_be_kept_loses_its_owner_while_a_lower_pod_is_not_ready(string ownerKind, int replicas,
+        string whenScaled)
+    {
+        await using var world = NewWorld();
+        var policy = new StatefulSetPersistentVolumeClaimRetentionPolicy { WhenDeleted = "Retain", WhenScaled = whenScaled };
+        var spec = Database().Spec! with { Replicas = replicas, PersistentVolumeClaimRetentionPolicy = policy };
+        var set = await world.CreateAsync(Database() with { Spec = spec with { Template = Template(world.Broken) } });
+        await world.UntilCachedAsync<Pod>(p => p.Name == "db-0");
+        var pod = await world.CreateAsync(WholePod("db-1"));
+        var owner = ownerKind == "Pod" ? ControllerReference.To(pod) : ControllerReference.To(set);
+
+        await world.CreateAsync(new PersistentVolumeClaim
+        {
+            Metadata = new() { Namespace = "default", Name = "data-db-1", OwnerReferences = [owner] },
+        });
+
+        await world.Api.UntilAsync(
+            () => world.All<PersistentVolumeClaim>().Single(c => c.Name == "data-db-1").ControllerRef is null, "the removal of the owner");
+    }
+
     private static ControllerWorld NewWorld(TimeProvider? time = null) =>
         new(new() { Process = new() { Controllers = ["statefulset-controller"] } }, time: time);
 
