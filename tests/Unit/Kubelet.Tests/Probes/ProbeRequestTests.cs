@@ -28,7 +28,7 @@ public sealed class ProbeRequestTests : IProber, IDisposable
     }
 
     [Theory]
-    [InlineData("a b/../c?x=1 2&y", "/a%20b/../c?x=1 2&y")]
+    [InlineData("a b/../c?x=1 2&y", "/a%20b/../c?x=1%202&y")]
     [InlineData("/a%2Fb/./c#d", "/a%2Fb/./c")]
     [InlineData("/100%?a", "/100%25%3Fa")]
     [InlineData("/a?b\r\nC: d", "/a%3Fb%0D%0AC:%20d")]
