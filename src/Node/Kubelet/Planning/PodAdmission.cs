@@ -27,7 +27,7 @@ public static class PodAdmission
         if (SysctlAllowlist.FindForbidden(pod.Spec, unsafeSysctls ?? []) is { } sysctl)
             return Rejected("SysctlForbidden", "forbidden sysctl: " + sysctl);
         if (Unsupported(pod) is { } unsupported) return unsupported;
-        // A static pod preempts the others, and a rejection would be final.
+        // A rejection is final, and any user can fill a node while one of its static pods is being replaced.
         if (StaticManifest.IsStatic(pod)) others = [.. others.Where(StaticManifest.IsStatic)];
         if (Shortages(pod, others, allocatable, node).FirstOrDefault() is { } shortage)
             return Rejected("OutOf" + shortage.Name, shortage.ToString());
