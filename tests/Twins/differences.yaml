@@ -134,10 +134,10 @@
 - component: controllers
   name: careful-deletions
   kubernetes: >-
-    Owners in a circle of foreground deletions lose `blockOwnerDeletion`. A namespace's quotas are deleted with its other objects, and a resource whose list answers 404 counts as empty. A finalizer or owner reference that a webhook restores is not removed again. A StatefulSet or DaemonSet that is deleted in the foreground creates its revision again.
+    Owners in a circle of foreground deletions lose `blockOwnerDeletion`. A namespace's quotas are deleted with its other objects, and a resource whose list answers 404 counts as empty. A finalizer or owner reference that a webhook restores is not removed again. A StatefulSet or DaemonSet that is deleted in the foreground creates its revision again. While an ordered StatefulSet waits for a pod, a change to the retention policy `Retain` or a scale-up does not reach the claims of that pod and the later ones, so they can still be deleted.
   minikube: >-
-    One owner of the circle stops waiting after a second. Quotas go last, and the namespace waits until discovery no longer shows the resource. The controller tries again at least once a minute, and an orphaning deletion waits for it. A deleted owner creates nothing new.
-  gains: Whoever deletes an owner or a namespace. No orphan is deleted by mistake, and no object outlives its namespace.
+    One owner of the circle stops waiting after a second. Quotas go last, and the namespace waits until discovery no longer shows the resource. The controller tries again at least once a minute, and an orphaning deletion waits for it. A deleted owner creates nothing new. The claims of all existing pods lose such an owner at once.
+  gains: Whoever deletes an owner or a namespace. No orphan or retained claim is deleted by mistake, and no object outlives its namespace.
 - component: controllers
   name: resource-claim-names
   kubernetes: The name of a ResourceClaim from a template ends in random characters.
@@ -195,9 +195,9 @@
   gains: Whoever waits for a rollout. A pod with a long period is ready up to one period earlier.
 - component: kubelet
   name: eviction-is-announced
-  kubernetes: An evicted pod gets its reason and the condition DisruptionTarget when it has stopped. A kubelet that restarts meanwhile forgets the eviction. A critical pod waits for the pods that it preempts.
-  minikube: The pod gets both when it begins to stop, and a restarted kubelet finishes the eviction. A critical pod starts at once.
-  gains: The owner of a Job. A container that exits with 0 on its stop signal cannot make an evicted pod succeed. And whoever needs a static pod, which no grace period of another pod can delay.
+  kubernetes: An evicted pod gets its reason and the condition DisruptionTarget when it has stopped. A kubelet that restarts meanwhile forgets the eviction. A critical or static pod preempts others on a full node, and waits for them. Pods that are being deleted count as taking room.
+  minikube: The pod gets both when it begins to stop, and a restarted kubelet finishes the eviction. A critical pod starts at once, and takes the room of pods that are being deleted. A static pod is admitted without preempting.
+  gains: The owner of a Job. A container that exits with 0 on its stop signal cannot make an evicted pod succeed. And the owners of pods on a full node. None is evicted for room that is about to be free, or because a static pod is edited, restarted or upgraded.
 - component: kubelet
   name: restart-all-containers
   kubernetes: A rule with RestartAllContainers restarts the pod without a back-off, and `lastState` shows 137 for every container.
@@ -235,8 +235,8 @@
   gains: Whoever runs a program that resolves its own host name on a node of `mk up`.
 - component: kubelet
   name: accepted-by-earlier-releases
-  kubernetes: A `tcpSocket` hook always fails. A container does not start if its `configMapKeyRef` names binary data, or its `subPathExpr` an empty variable.
-  minikube: The hook connects, and the container starts.
+  kubernetes: A `tcpSocket` hook always fails. A container does not start if its `configMapKeyRef` names binary data, or its `subPathExpr` an empty variable. A space in the query of an HTTP probe or hook is sent as it is, and the server answers 400.
+  minikube: The hook connects, and the container starts. The space is sent as `%20`.
   gains: Whoever upgrades MiniKube with such a pod. It keeps running, and keeps its data.
 - component: kubelet
   name: resources-from-cgroup
