@@ -1,11 +1,12 @@
+using MiniKube.Twins.Tests.Common;
 using MiniKube.Twins.Tests.Controllers;
 using MiniKube.Twins.Tests.Kubelet;
 using MiniKube.Twins.Tests.Scheduler;
 
-return await (args switch
+return await CommandInputs.RunAsync(() => args switch
 {
     ["scheduler", .. var rest] => CompareSchedulerCommand.RunAsync(rest),
     ["controllers", .. var rest] => CompareControllersCommand.RunAsync(rest),
     ["kubelet", .. var rest] => CompareKubeletCommand.RunAsync(rest),
-    _ => throw new ArgumentException("The first argument must be scheduler, controllers or kubelet."),
+    _ => throw new InputException("the first argument must be scheduler, controllers or kubelet"),
 });

@@ -1,8 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
-using System.CommandLine.Parsing;
 using System.Diagnostics;
-using System.Globalization;
 using MiniKube.Twins.Tests.Common;
 using MiniKube.Twins.Tests.Controllers.Recording;
 using MiniKube.Twins.Tests.Controllers.Replaying;
@@ -19,12 +17,7 @@ internal static class CompareControllersCommand
     private static readonly Option<FileInfo> Peer =
         new("--peer") { Description = "Record the answers of this kube-controller-manager first." };
 
-    private static readonly Option<int[]> Seeds = new("--seeds")
-    {
-        Description = "Only these stories, such as 1-50,77.",
-        Arity = ArgumentArity.ExactlyOne,
-        CustomParser = ParseSeeds,
-    };
+    private static readonly Option<string> Seeds = new("--seeds") { Description = "Only these stories, such as 1-50,77." };
 
     private static readonly Option<FileInfo> RecordingFile =
         new("--recording", "--output") { Description = "The recording to write and to replay, in place of the one that the tests use." };
@@ -47,13 +40,7 @@ internal static class CompareControllersCommand
         {
             Peer, Seeds, RecordingFile, Append, Runs, AtOnce, OneStory, Writes, new HelpOption(),
         };
-        command.Validators.Add(result =>
-        {
-            var recordsSome = result.GetResult(Peer) is not null && result.GetResult(Seeds) is not null;
-            if (recordsSome && result.GetResult(RecordingFile) is null && !result.GetValue(Append))
-                result.AddError("--peer with --seeds needs --output or --append, so that the recording of the tests is not replaced.");
-        });
-        command.SetAction((flags, _) => flags.GetValue(Peer) is null ? ReplayAsync(flags) : RecordAsync(flags));
+        command.SetAction((flags, _) => CommandInputs.RunAsync(() => RunAsync(flags)));
         return command.Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
     }
 
@@ -63,26 +50,26 @@ internal static class CompareControllersCommand
 
     private static string PathOf(ParseResult flags) => flags.GetValue(RecordingFile)?.FullName ?? CommittedRecording;
 
-    private static int[] ParseSeeds(ArgumentResult argument)
+    private static Task<int> RunAsync(ParseResult flags)
     {
-        var seeds = new List<int>();
-        foreach (var range in argument.Tokens[0].Value.Split(','))
-        {
-            var ends = range.Split('-', 2);
-            if (int.TryParse(ends[0], CultureInfo.InvariantCulture, out var first)
-                && int.TryParse(ends[^1], CultureInfo.InvariantCulture, out var last) && first <= last)
-                seeds.AddRange(Enumerable.Range(first, last - first + 1));
-            else
-                argument.AddError($"\"{range}\" is not a seed or a range of seeds.");
-        }
+        int[] seeds = [.. (flags.GetValue(Seeds)?.Split(',') ?? []).SelectMany(CommandInputs.Seeds).Distinct()];
+        CommandInputs.RequirePositive(Runs.Name, flags.GetValue(Runs));
+        CommandInputs.RequirePositive(AtOnce.Name, flags.GetValue(AtOnce));
+        if (flags.GetValue(Peer) is not { } peer)
+            return flags.GetValue(Append) ? throw new InputException("--append needs --peer") : ReplayAsync(flags, seeds);
 
-        return [.. seeds.Distinct()];
+        if (flags.GetValue(OneStory) is not null) throw new InputException("--story only replays; to record some stories, use --seeds");
+        var replacesCommitted = flags.GetValue(RecordingFile) is null && !flags.GetValue(Append);
+        if (seeds.Length > 0 && replacesCommitted)
+            throw new InputException("--peer with --seeds needs --output or --append, so that the committed recording is not replaced");
+        CommandInputs.RequirePeer(peer.FullName);
+        CommandInputs.RequireOutputFile(PathOf(flags));
+        return RecordAsync(flags, seeds.Length > 0 ? seeds : Enumerable.Range(1, CommittedStories));
     }
 
-    private static async Task<int> RecordAsync(ParseResult flags)
+    private static async Task<int> RecordAsync(ParseResult flags, IEnumerable<int> seeds)
     {
         var recording = flags.GetValue(Append) ? TwinFiles.Read<List<RecordedStory>>(PathOf(flags)) : [];
-        var seeds = flags.GetValue(Seeds) is { Length: > 0 } chosen ? chosen : Enumerable.Range(1, CommittedStories);
         var runs = Enumerable.Repeat(seeds.Select(StoryWriter.Write), flags.GetValue(Runs)).SelectMany(stories => stories);
         foreach (var batch in runs.Chunk(flags.GetValue(AtOnce)))
         {
@@ -94,40 +81,34 @@ internal static class CompareControllersCommand
                 else recording.Add(new RecordedStory(story.Seed, story.Digest, [run]));
             }
 
-            TwinFiles.Write(PathOf(flags), recording.OrderBy(story => story.Seed));
             Console.WriteLine($"Recorded {batch.Length} runs. The original was at rest after {answers.Sum(run => run.Count)}"
                 + $" of their {batch.Sum(story => story.Steps.Count)} steps.");
         }
 
+        TwinFiles.Write(PathOf(flags), recording.OrderBy(story => story.Seed));
         using var replay = Process.Start(Replay("--recording", Path.Combine(TwinFiles.Folder, PathOf(flags))))!;
         await replay.WaitForExitAsync();
         return replay.ExitCode;
     }
 
-    private static async Task<int> ReplayAsync(ParseResult flags)
+    private static async Task<int> ReplayAsync(ParseResult flags, int[] seeds)
     {
         ReplayedCluster.LimitThreadPool();
         var oneStory = flags.GetValue(OneStory);
-        var seeds = oneStory is { } seed ? [seed] : flags.GetValue(Seeds) ?? [];
+        if (oneStory is { } seed) seeds = [seed];
         var results = new List<(Story Story, Comparison Comparison)>();
         foreach (var recorded in TwinFiles.Read<RecordedStory[]>(PathOf(flags)).Where(r => seeds.Length == 0 || seeds.Contains(r.Seed)))
         {
             var story = StoryWriter.Write(recorded.Seed);
-            if (story.Digest != recorded.Digest) return Fail($"Story {story.Seed} has changed since it was recorded. Record it again.");
+            if (story.Digest != recorded.Digest) throw new InputException($"story {story.Seed} has changed; record it again");
             var answers = await ReplayedCluster.PlayAsync(story, flags.GetValue(Writes) ? Console.WriteLine : null);
             var comparison = Comparison.Of(recorded, answers);
             if (oneStory is not null) Report.PrintStory(story, answers, comparison);
             results.Add((story, comparison));
         }
 
-        if (results.Count == 0) return Fail("The recording has none of these stories.");
+        if (results.Count == 0) throw new InputException("the recording has none of these stories");
         Report.PrintSummary(results);
         return results.TrueForAll(result => result.Comparison.Differences.All(difference => difference.IsListed)) ? 0 : 1;
-    }
-
-    private static int Fail(string message)
-    {
-        Console.Error.WriteLine(message);
-        return 2;
     }
 }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.Diagnostics;
-using System.Globalization;
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Twins.Tests.Common;
@@ -57,6 +56,7 @@ internal static class CompareKubeletCommand
             if (given.GetValue(From) is { } kept) return Conclude(given, Judge(kept, new Regex(given.GetValue(Name)!)));
             var cases = SelectCases(given);
             var peer = CheckRequirements(given);
+            given.GetValue(Output)?.Create();
             if (Environment.GetEnvironmentVariable("MK_TWIN_WORK") is not { } work) return await RunSealedAsync(args);
 
             var bundle = Environment.GetEnvironmentVariable("MK_BUNDLE") ?? $"{TwinFiles.Folder}/../../artifacts/bundle";
@@ -64,11 +64,10 @@ internal static class CompareKubeletCommand
             await cluster.StartAsync();
             await using var targets = new ProbeTargets();
             await targets.StartAsync();
-            given.GetValue(Output)?.Create();
             var run = new TwinRun(cluster, given.GetValue(AtOnce), given.GetValue(Output)?.FullName);
             return Conclude(given, await run.RunAsync(cases, given.GetValue(Attempts)));
         }
-        catch (Exception e) when (e is ArgumentException or IOException)
+        catch (Exception e) when (e is InputException or ArgumentException or IOException or UnauthorizedAccessException)
         {
             await Console.Error.WriteLineAsync($"error: {e.Message}");
             return 2;
@@ -77,11 +76,8 @@ internal static class CompareKubeletCommand
 
     private static List<KubeletCase> SelectCases(ParseResult given)
     {
-        var range = Regex.Match(given.GetValue(Seeds) ?? "1-0", @"^(\d{1,9})-(\d{1,9})$");
-        if (!range.Success) throw new ArgumentException("--seeds must be a range, such as 1-40");
-        var first = int.Parse(range.Groups[1].Value, CultureInfo.InvariantCulture);
-        var last = int.Parse(range.Groups[2].Value, CultureInfo.InvariantCulture);
-        var seeded = Enumerable.Range(first, Math.Max(last - first + 1, 0)).Select(seed => new SeededCases(seed).Generate());
+        var seeds = given.GetValue(Seeds) is { } range ? CommandInputs.Seeds(range) : [];
+        var seeded = seeds.Select(seed => new SeededCases(seed).Generate());
         var wanted = new Regex(given.GetValue(Name)!);
         var cases = KubeletCase.Written.Concat(seeded).Where(c => wanted.IsMatch(c.Name)).ToList();
         return cases.Count > 0 ? cases : throw new ArgumentException($"no case matches {wanted}");
@@ -91,8 +87,9 @@ internal static class CompareKubeletCommand
     private static string CheckRequirements(ParseResult given)
     {
         if (given.GetValue(Peer) is not { Exists: true } peer) throw new ArgumentException("--peer must name the original kubelet");
-        if (given.GetValue(AtOnce) < 1) throw new ArgumentException("--at-once must be at least 1");
-        if (given.GetValue(Attempts) < 1) throw new ArgumentException("--attempts must be at least 1");
+        CommandInputs.RequirePositive(AtOnce.Name, given.GetValue(AtOnce));
+        CommandInputs.RequirePositive(Attempts.Name, given.GetValue(Attempts));
+        if (given.GetValue(Output) is { } output) CommandInputs.RequireParent(output.FullName);
         if (!Environment.IsPrivilegedProcess) throw new IOException("this command needs root; run it with sudo");
         if (File.Exists("/sys/fs/cgroup/cgroup.controllers")) throw new IOException("this command needs a machine with cgroup v1");
 

@@ -13,11 +13,11 @@ namespace MiniKube.Twins.Tests.Scheduler;
 internal static class CompareSchedulerCommand
 {
     private const string Usage = """
-        Usage: ./mk compare scheduler [--peer PATH] [--seeds A-B] [--recording FILE] | --show SEED
+        Usage: ./mk compare scheduler [--peer PATH [--seeds A-B]] [--recording FILE] | --show SEED
         Compares our scheduler with the recorded answers of kube-scheduler, and prints the differences and the rate of agreement.
 
-          --peer PATH       record first, from this kube-scheduler
-          --seeds A-B       the seeds to record, with 50 pods each (default 1-42); configurations are recorded with seed 1
+          --peer PATH       record first, from this kube-scheduler; without --recording, this replaces the committed recording
+          --seeds A-B       the seeds to record, with 50 pods each (default 1-42); needs --recording. Seed 1 adds the configurations
           --recording FILE  write and read this file, and leave the committed recording as it is
           --show SEED       only print the seed's configuration, objects and pods, one in a line
         """;
@@ -27,18 +27,28 @@ internal static class CompareSchedulerCommand
         if (args is ["--show", var number] && int.TryParse(number, CultureInfo.InvariantCulture, out var shown))
             return Show(ClusterInputs.Of(shown));
         var options = args.Chunk(2).ToLookup(pair => pair[0], pair => pair.ElementAtOrDefault(1));
-        var seeds = (options["--seeds"].LastOrDefault() ?? "1-42").Split('-')
-            .Select(text => int.TryParse(text, CultureInfo.InvariantCulture, out var seed) ? seed : 0).ToList();
         var isValid = args.Length % 2 == 0 && options.All(option => option.Key is "--peer" or "--seeds" or "--recording");
-        if (!isValid || seeds.Count > 2 || seeds[0] < 1 || seeds[^1] < seeds[0])
+        if (!isValid)
         {
             Console.WriteLine(Usage);
             return args is ["--help" or "-h"] ? 0 : 2;
         }
 
+        if (options.FirstOrDefault(option => option.Contains("")) is { } empty) throw new InputException($"{empty.Key} must not be empty");
+        var seeds = CommandInputs.Seeds(options["--seeds"].LastOrDefault() ?? "1-42");
+        if (options.Contains("--seeds") && !options.Contains("--peer"))
+            throw new InputException("--seeds needs --peer, because a replay takes all seeds of the recording");
+        if (options.Contains("--seeds") && !options.Contains("--recording"))
+            throw new InputException("--seeds needs --recording, so that the committed recording is not replaced");
+
         var path = options["--recording"].LastOrDefault() is { } file ? Path.GetFullPath(file) : Recording.DefaultPath;
         if (options["--peer"].LastOrDefault() is { } peer)
-            TwinFiles.Write(path, await RecordAsync(Path.GetFullPath(peer), seeds[0], seeds[^1]));
+        {
+            CommandInputs.RequirePeer(peer);
+            CommandInputs.RequireOutputFile(path);
+            TwinFiles.Write(path, await RecordAsync(Path.GetFullPath(peer), seeds));
+        }
+
         return await ReportAsync(TwinFiles.Read<Recording>(path)) ? 0 : 1;
     }
 
@@ -49,7 +59,7 @@ internal static class CompareSchedulerCommand
         return 0;
     }
 
-    private static async Task<Recording> RecordAsync(string peer, int first, int last)
+    private static async Task<Recording> RecordAsync(string peer, int[] wanted)
     {
         await using var api = ApiProcesses.Start();
         await api.PrepareAsync();
@@ -58,7 +68,7 @@ internal static class CompareSchedulerCommand
         using var stop = new CancellationTokenSource();
         var watching = informers.RunAsync(stop.Token);
         List<RecordedSeed> seeds = [];
-        for (var seed = first; seed <= last; seed++)
+        foreach (var seed in wanted)
         {
             await Console.Error.WriteLineAsync($"Recording seed {seed}");
             seeds.Add(await Recorder.RecordAsync(peer, api, pods, seed));
@@ -67,7 +77,7 @@ internal static class CompareSchedulerCommand
         await stop.CancelAsync();
         await Task.WhenAny(watching);
         List<RecordedConfiguration> configurations = [];
-        foreach (var text in first == 1 ? ConfigurationReplay.Texts() : [])
+        foreach (var text in wanted[0] == 1 ? ConfigurationReplay.Texts() : [])
             configurations.Add(new RecordedConfiguration(text, await KubeScheduler.CompleteAsync(peer, api, text)));
         return new Recording(seeds, configurations);
     }

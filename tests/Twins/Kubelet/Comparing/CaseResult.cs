@@ -1,5 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using MiniKube.Twins.Tests.Common;
 using MiniKube.Twins.Tests.Kubelet.Cases;
 
 namespace MiniKube.Twins.Tests.Kubelet.Comparing;
@@ -14,8 +15,7 @@ internal sealed record CaseResult(string Name, string Digest, int Attempt, Obser
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    public static IEnumerable<CaseResult> Load(string folder) => Directory.GetFiles(folder, "*.json").Order()
-        .Select(file => JsonSerializer.Deserialize<CaseResult>(File.ReadAllBytes(file), Readable)!);
+    public static IEnumerable<CaseResult> Load(string folder) => Directory.GetFiles(folder, "*.json").Order().Select(Read);
 
     public void Save(string folder) =>
         File.WriteAllBytes(Path.Combine(folder, $"{Name}.{Attempt}.json"), JsonSerializer.SerializeToUtf8Bytes(this, Readable));
@@ -30,6 +30,18 @@ internal sealed record CaseResult(string Name, string Digest, int Attempt, Obser
         ];
         var byEntry = differences.ToLookup(d => AcceptedDifference.OfKubelet.FirstOrDefault(rule => rule.Accepts(d))?.Name);
         return new(this, [.. byEntry[null]], [.. byEntry.Select(entry => entry.Key).OfType<string>()]);
+    }
+
+    private static CaseResult Read(string file)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<CaseResult>(File.ReadAllBytes(file), TwinFiles.Strict) ?? throw new JsonException();
+        }
+        catch (JsonException)
+        {
+            throw new InputException($"{file} is damaged, or was not written by --out");
+        }
     }
 }
 

@@ -22,6 +22,7 @@ using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Scheduler.Tests;
+using MiniKube.Twins.Tests.Common;
 using MiniKube.Twins.Tests.Scheduler.Answers;
 using MiniKube.Twins.Tests.Scheduler.Inputs;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
@@ -75,8 +76,7 @@ internal sealed class Replay : IAsyncDisposable
     {
         var scenario = ClusterInputs.Of(recorded.Seed);
         if (scenario.Digest() != recorded.Digest)
-            throw new InvalidOperationException(
-                $"The inputs of seed {recorded.Seed} have changed. Record again: ./mk compare scheduler --help");
+            throw new InputException($"the inputs of seed {recorded.Seed} have changed. Record again: ./mk compare scheduler --help");
         await using var replay = new Replay(scenario);
         List<Comparison> comparisons = [];
         foreach (var (question, original) in scenario.Questions.Zip(recorded.Answers))
