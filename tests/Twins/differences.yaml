@@ -134,9 +134,9 @@
 - component: controllers
   name: careful-deletions
   kubernetes: >-
-    Owners in a circle of foreground deletions lose `blockOwnerDeletion`. A namespace's quotas are deleted with its other objects, and a resource whose list answers 404 counts as empty. A finalizer or owner reference that a webhook restores is not removed again. A StatefulSet or DaemonSet that is deleted in the foreground creates its revision again. While an ordered StatefulSet waits for a pod, a change to the retention policy `Retain` or a scale-up does not reach the claims of that pod and the later ones, so they can still be deleted.
+    Owners in a circle of foreground deletions lose `blockOwnerDeletion`. A namespace's quotas are deleted with its other objects, and a resource whose list answers 404 counts as empty. A finalizer or owner reference that a webhook restores is not removed again. A StatefulSet or DaemonSet that is deleted in the foreground creates its revision again. While an ordered StatefulSet waits for a pod, a change to the retention policy `Retain` or a scale-up does not reach the claims of that pod and the later ones, so they can still be deleted. It never reaches the claim of a pod that is gone.
   minikube: >-
-    One owner of the circle stops waiting after a second. Quotas go last, and the namespace waits until discovery no longer shows the resource. The controller tries again at least once a minute, and an orphaning deletion waits for it. A deleted owner creates nothing new. The claims of all existing pods lose such an owner at once.
+    One owner of the circle stops waiting after a second. Quotas go last, and the namespace waits until discovery no longer shows the resource. The controller tries again at least once a minute, and an orphaning deletion waits for it. A deleted owner creates nothing new. All claims lose such an owner at once.
   gains: Whoever deletes an owner or a namespace. No orphan or retained claim is deleted by mistake, and no object outlives its namespace.
 - component: controllers
   name: resource-claim-names

@@ -85,7 +85,7 @@ internal sealed class StatefulPodWriter(KubeClient client, IEventRecorder events
             async Task CorrectAsync() => hasChanged |= await CorrectOwnersAsync(set, pod, claims, cancellationToken);
         }
 
-        return hasChanged;
+        return hasChanged || await ReleaseClaimsWithoutPodsAsync(set, cancellationToken);
     }
 
     /// <summary>Corrects the owners of the claims of a pod that is scaled away.</summary>
@@ -146,6 +146,23 @@ internal sealed class StatefulPodWriter(KubeClient client, IEventRecorder events
                 $"Create Claim {claim.Name} for Pod {pod.Name} in StatefulSet {set.Name} failed error: {e.Message}");
             return e.Message;
         }
+    }
+
+    /// <summary>The claim of a pod that was scaled away keeps the owner that it had when the policy was Delete.</summary>
+    private async Task<bool> ReleaseClaimsWithoutPodsAsync(StatefulSet set, CancellationToken cancellationToken)
+    {
+        if (set.Spec?.PersistentVolumeClaimRetentionPolicy?.WhenDeleted == "Delete") return false;
+        var hasChanged = false;
+        var owned = cachedClaims.InNamespace(set.Namespace).Where(claim => claim.ControllerRef?.Uid == set.Uid);
+        foreach (var claim in owned.Where(claim => StatefulPods.MayUse(set, claim)).ToList())
+        {
+            var owners = claim.Metadata!.OwnerReferences!.Where(owner => owner.Uid != set.Uid).ToList();
+            var released = claim with { Metadata = claim.Metadata with { OwnerReferences = owners } };
+            var stored = await _claims.UpdateAsync(released, cancellationToken);
+            hasChanged |= stored.Metadata?.ResourceVersion != claim.Metadata.ResourceVersion;
+        }
+
+        return hasChanged;
     }
 
     /// <returns>Whether a claim has changed. It has not if a webhook restores its owners.</returns>

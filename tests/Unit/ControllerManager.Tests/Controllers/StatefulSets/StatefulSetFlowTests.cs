@@ -131,6 +131,21 @@ public sealed class StatefulSetFlowTests
             () => world.All<PersistentVolumeClaim>().Single(c => c.Name == "data-db-1").ControllerRef is null, "the removal of the owner");
     }
 
+    [Fact]
+    public async Task A_claim_that_is_to_be_kept_loses_its_owner_although_its_pod_is_gone()
+    {
+        await using var world = NewWorld();
+        var set = await world.CreateAsync(Database());
+
+        await world.CreateAsync(new PersistentVolumeClaim
+        {
+            Metadata = new() { Namespace = "default", Name = "data-db-7", OwnerReferences = [ControllerReference.To(set)] },
+        });
+
+        await world.Api.UntilAsync(
+            () => world.All<PersistentVolumeClaim>().Single(c => c.Name == "data-db-7").ControllerRef is null, "the removal of the owner");
+    }
+
     private static ControllerWorld NewWorld(TimeProvider? time = null) =>
         new(new() { Process = new() { Controllers = ["statefulset-controller"] } }, time: time);
 
