@@ -45,6 +45,7 @@ public sealed class LimitsPageTests
         ("CloudControllerManager", "Cloud controller manager"), ("Controllers", "Controllers of both managers"), ("Kubelet", "Kubelet"),
         ("Proxy", "Proxy"), ("Dns", "DNS"), ("Metrics", "Metrics server"), ("Storage", "Local provisioner"), ("Console", "Console"),
         ("Client", "Clients of the API"), ("Hosting", "Every component"), ("Cluster", "Clusters of mk up"),
+        ("Mk", "The mk command"),
     ];
 
     private static readonly Lazy<List<Row>> Rows = new(() => [.. Repository.SourceProjects().SelectMany(p => Declared(p.Name, p.File))]);

@@ -14,6 +14,12 @@ internal sealed class ClusterCopy(string source)
     /// <summary>A saved copy begins with this text. Two more members have <see cref="Unread"/> and <see cref="Remarks"/>.</summary>
     public const string Mark = """{"writtenBy": "mk rehearse", """, UnreadMember = "unread", RemarksMember = "remarks";
 
+    /// <summary>Marks a saved copy whose <see cref="Unread"/> covers webhooks. Earlier releases did not list them.</summary>
+    public const string WebhooksMember = "coversWebhooks";
+
+    public static readonly string[] WebhookKinds = ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"];
+
+    private const string Webhooks = "the verdicts assume no such webhooks";
     private const string Workloads = "their pods are not judged", Volumes = "pods with volumes are not judged";
     private const string Devices = "pods with device claims are not judged", Admission = "it is not judged whether new pods are admitted";
     private const int MaxFieldsNamed = 5;
@@ -38,6 +44,8 @@ internal sealed class ClusterCopy(string source)
         Row("resource.k8s.io/v1", "ResourceSlice", Devices),
         Row("resource.k8s.io/v1", "ResourceClaimTemplate", Devices),
         Row("resource.k8s.io/v1", "ResourceClaim", Devices),
+        Row("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", Webhooks),
+        Row("admissionregistration.k8s.io/v1", "MutatingWebhookConfiguration", Webhooks),
         Row("apps/v1", "Deployment", "their ReplicaSets are judged instead"),
         Row("apps/v1", "ReplicaSet", Workloads),
         Row("apps/v1", "StatefulSet", Workloads),
@@ -73,10 +81,23 @@ internal sealed class ClusterCopy(string source)
         Kinds.Where(kind => kind.Type.Kind != "Deployment" || Has("ReplicaSet")).SelectMany(kind => _objects[kind.Type].Values);
 
     /// <summary>The row of an object of any version; null if its kind is not copied.</summary>
-    public static ResourceType? TypeOf(JsonObject item)
+    public static ResourceType? TypeOf(JsonObject item) => TypeOf($"{item["apiVersion"]}", $"{item["kind"]}");
+
+    public static ResourceType? TypeOf(string apiVersion, string kind)
     {
-        var (group, kind) = ($"{item["apiVersion"]}".Split('/') is [var named, _] ? named : "", $"{item["kind"]}");
+        var group = apiVersion.Split('/') is [var named, _] ? named : "";
         return Kinds.Select(row => row.Type).FirstOrDefault(type => type.Kind == kind && type.Group == group);
+    }
+
+    public static bool IsCopied(string kind) => Array.Exists(Kinds, row => row.Type.Kind == kind);
+
+    /// <summary>The name of an object, after its namespace if its kind has one; null if either is missing or invalid.</summary>
+    public static string? KeyOf(ResourceType type, JsonObject item)
+    {
+        var metadata = item["metadata"] as JsonObject;
+        string[] parts = type.Namespaced ? [$"{metadata?["namespace"]}", $"{metadata?["name"]}"] : [$"{metadata?["name"]}"];
+        var isValid = parts.All(part => part.Length > 0 && !part.Any(c => c == '/' || char.IsControl(c)));
+        return isValid ? string.Join('/', parts) : null;
     }
 
     public bool Has(string kind) => _objects.Any(objects => objects.Key.Kind == kind && objects.Value.Count > 0);
@@ -84,13 +105,11 @@ internal sealed class ClusterCopy(string source)
     /// <exception cref="CommandException">The object is malformed.</exception>
     public void Add(ResourceType type, JsonObject item)
     {
-        var name = (item["metadata"] as JsonObject)?["name"]?.ToString();
-        var ns = type.Namespaced ? (item["metadata"] as JsonObject)?["namespace"]?.ToString() : "";
-        if (name is null or "" || (type.Namespaced && ns is null or "") || $"{ns}{name}".Any(c => c == '/' || char.IsControl(c)))
+        if (KeyOf(type, item) is not { } key)
             throw new CommandException($"{source} has a {type.Kind} without a valid name or namespace, so it is not the dump of a cluster");
         (item["apiVersion"], item["kind"]) = (type.ApiVersion, type.Kind);
         Redaction.Apply(item);
-        var (key, decoded) = ($"{ns}/{name}".TrimStart('/'), Decode(type, item, name));
+        var decoded = Decode(type, item, key);
         _unknownFields.UnionWith(decoded.Problems.Select(problem => problem.Replace("unknown field", type.Kind, StringComparison.Ordinal)));
         _objects[type][key] = decoded.Object.ToJsonString();
         HasCsiVolumes |= type.Kind == "PersistentVolume" && ApiJson.FromDocument<PersistentVolume>(decoded.Object).Spec?.Csi is not null;
@@ -101,8 +120,14 @@ internal sealed class ClusterCopy(string source)
     /// <summary>What a reader must know about the copy.</summary>
     public IEnumerable<string> Notes()
     {
+        var lacksAllWebhooks = Unread.IsSupersetOf(WebhookKinds);
         foreach (var kinds in Kinds.Where(kind => Unread.Contains(kind.Type.Kind)).GroupBy(kind => kind.Without, StringComparer.Ordinal))
-            yield return $"The copy lacks {string.Join(", ", kinds.Select(kind => kind.Type.GroupResource))}, so {kinds.Key}.";
+        {
+            yield return kinds.Key == Webhooks && lacksAllWebhooks
+                ? "The copy has no webhook configurations, so the verdicts assume no webhooks."
+                : $"The copy lacks {string.Join(", ", kinds.Select(kind => kind.Type.GroupResource))}, so {kinds.Key}.";
+        }
+
         foreach (var remark in Remarks) yield return remark;
         if (_placements.Values.Count(node => node.Length > 0 && !_nodes.ContainsKey(node)) is > 0 and var astray)
             yield return $"Left out, because the copy lacks their nodes: {Report.Count(astray, "pod")}.";
@@ -113,7 +138,7 @@ internal sealed class ClusterCopy(string source)
 
     /// <summary>The copy as a List, which <c>-f</c> reads.</summary>
     public string Text() => $$"""
-        {{Mark}}"{{UnreadMember}}": {{Json(Unread)}}, "{{RemarksMember}}": {{Json(Remarks)}},
+        {{Mark}}"{{UnreadMember}}": {{Json(Unread)}}, "{{RemarksMember}}": {{Json(Remarks)}}, "{{WebhooksMember}}": true,
         "apiVersion": "v1", "kind": "List", "items": [
         {{string.Join(",\n", Objects)}}
         ]}

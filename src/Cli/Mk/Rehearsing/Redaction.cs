@@ -10,6 +10,7 @@ internal static class Redaction
         "command", "args", "env", "envFrom", "workingDir", "lifecycle", "livenessProbe", "readinessProbe", "startupProbe", "volumeMounts",
         "volumeDevices", "ephemeralContainers", "imagePullSecrets", "containerStatuses", "initContainerStatuses",
         "ephemeralContainerStatuses", "managedFields", "images", "parameters", "volumeAttributes", "mountOptions", "options", "config",
+        "hostAliases", "dnsConfig", "caBundle",
     };
 
     /// <summary>Users choose the keys of these maps.</summary>
@@ -22,13 +23,13 @@ internal static class Redaction
     private static readonly string[] Contents =
         ["configMap", "secret", "projected", "downwardAPI", "csi", "flexVolume", "gitRepo", "image"];
 
-    /// <summary>The beginnings of the annotations that the scheduler, the controllers and admission read.</summary>
+    /// <summary>The beginnings of the annotations that the scheduler, the controllers, admission and Karpenter read.</summary>
     private static readonly string[] Annotations =
     [
         "pv.kubernetes.io/", "volume.kubernetes.io/", "volume.beta.kubernetes.io/storage-", "storageclass.kubernetes.io/",
         "storageclass.beta.kubernetes.io/", "storage.alpha.kubernetes.io/", "resource.kubernetes.io/", "scheduler.alpha.kubernetes.io/",
         "deployment.kubernetes.io/", "controller.kubernetes.io/", "batch.kubernetes.io/", "kubernetes.io/config.",
-        "kubectl.kubernetes.io/restartedAt",
+        "kubectl.kubernetes.io/restartedAt", "karpenter.sh/do-not-disrupt", "karpenter.sh/do-not-evict",
     ];
 
     public static void Apply(JsonNode? node)
@@ -45,8 +46,18 @@ internal static class Redaction
             else if (name == "annotations" && value is JsonObject annotations) KeepOnlyThoseInUse(annotations);
             else if (name == "volumes" && value is JsonArray volumes)
                 volumes.RemoveAll(v => v is JsonObject o && Contents.Any(o.ContainsKey));
+            else if (name == "clientConfig" && value is JsonObject client) KeepOnlyHostOfUrl(client);
+            else if (name == "dnsPolicy" && $"{value}" == "None") members[name] = "Default"; // None is not valid without a dnsConfig.
             if (!Maps.Contains(name)) Apply(members[name]);
         }
+    }
+
+    /// <summary>The user, the path and the query of a webhook's URL can hold a token.</summary>
+    private static void KeepOnlyHostOfUrl(JsonObject client)
+    {
+        if (client["url"] is not { } url) return;
+        var hasHost = Uri.TryCreate($"{url}", UriKind.Absolute, out var address) && address.Host.Length > 0;
+        client["url"] = hasHost ? $"{address!.Scheme}://{address.Authority}" : "https://unknown.invalid";
     }
 
     private static void KeepOnlyThoseInUse(JsonObject annotations)

@@ -58,7 +58,7 @@ public sealed class RehearsalInputTests : IDisposable
             {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": "v"}, "spec": {"csi": {"driver": "d"}}}
             """);
 
-        Assert.Equal(["CSINode", "Namespace", "ReplicaSet"], copy.Unread);
+        Assert.Equal(["CSINode", "Namespace", "ReplicaSet"], copy.Unread.Except(ClusterCopy.WebhookKinds));
         Assert.DoesNotContain(copy.Objects, line => line.Contains("Deployment", StringComparison.Ordinal));
     }
 

@@ -17,14 +17,19 @@ public static partial class ManifestSources
     /// <exception cref="CommandException">A path does not exist, or there is no file at all.</exception>
     public static IReadOnlyList<string> Expand(IEnumerable<string> sources, bool recursive)
     {
-        List<string> named = [.. sources.SelectMany(s => Path.Exists(s) ? [s] : CommaLists.Split([s]))];
-        if (named.Count == 0) throw new CommandException("must specify one of -f and -k");
-        if (named.Count(s => s == StandardInput) > 1) throw new CommandException("standard input cannot be used for multiple arguments");
-        List<string> files =
-            [.. named.SelectMany(s => s == StandardInput || IsUrl(s) ? [s] : Matches(s).SelectMany(p => Files(p, recursive)))];
+        var named = Split(sources);
+        List<string> files = [.. Paths(named).SelectMany(s => s == StandardInput ? [s] : Files(s, recursive))];
         return files.Count > 0 ? files : throw new CommandException(
             $"error reading [{string.Join(' ', named)}]: recognized file extensions are [.json .yaml .yml]");
     }
+
+    /// <summary>As <see cref="Expand"/>, but leaves folders as they are.</summary>
+    /// <exception cref="CommandException">A path does not exist.</exception>
+    public static IReadOnlyList<string> Resolve(IEnumerable<string> sources) => [.. Paths(Split(sources))];
+
+    /// <summary>The bytes of a file, a URL or standard input.</summary>
+    public static Stream Open(string source) =>
+        source == StandardInput ? Console.OpenStandardInput() : IsUrl(source) ? Download(source) : File.OpenRead(source);
 
     /// <summary>The text of a result of <see cref="Expand"/>: UTF-8, unless a byte order mark says otherwise.</summary>
     /// <exception cref="CommandException">It cannot be read.</exception>
@@ -32,8 +37,7 @@ public static partial class ManifestSources
     {
         try
         {
-            using var bytes = source == StandardInput ? Console.OpenStandardInput()
-                : IsUrl(source) ? Download(source) : File.OpenRead(source);
+            using var bytes = Open(source);
             using var reader = new StreamReader(bytes, Encoding.UTF8, detectEncodingFromByteOrderMarks: true);
             return reader.ReadToEnd();
         }
@@ -42,6 +46,17 @@ public static partial class ManifestSources
             throw new CommandException($"open {source}: {e.Message}");
         }
     }
+
+    private static List<string> Split(IEnumerable<string> sources)
+    {
+        List<string> named = [.. sources.SelectMany(s => Path.Exists(s) ? [s] : CommaLists.Split([s]))];
+        if (named.Count == 0) throw new CommandException("must specify one of -f and -k");
+        if (named.Count(s => s == StandardInput) > 1) throw new CommandException("standard input cannot be used for multiple arguments");
+        return named;
+    }
+
+    private static IEnumerable<string> Paths(List<string> named) =>
+        named.SelectMany(s => s == StandardInput || IsUrl(s) ? [s] : Matches(s));
 
     private static bool IsUrl(string source) =>
         source.StartsWith("http://", StringComparison.Ordinal) || source.StartsWith("https://", StringComparison.Ordinal);
