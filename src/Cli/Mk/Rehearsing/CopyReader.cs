@@ -49,7 +49,8 @@ internal static class CopyReader
     /// <param name="notes">Is told about the kinds that are left out.</param>
     public static List<JsonObject> ReadChanges(IReadOnlyList<string> sources, List<string> notes)
     {
-        var all = ManifestSources.Expand(sources, recursive: true).SelectMany(ReadManifest).ToLookup(o => ClusterCopy.TypeOf(o) is not null);
+        var all = ManifestSources.Expand(sources, recursive: true).SelectMany(ReadManifest)
+            .ToLookup(o => ClusterCopy.TypeOf(o) is not null);
         if (!all[true].Any()) throw new CommandException($"--apply: nothing in {string.Join(", ", sources)} affects where pods run");
         if (all[false].Select(item => $"{item["kind"]}").Distinct().ToList() is [_, ..] others)
             notes.Add($"Of the change, these kinds are left out: {string.Join(", ", others)}.");

@@ -31,9 +31,8 @@ internal static class Compression
 
         try
         {
-            // GZipStream notices a missing end only because the project sets System.IO.Compression.UseStrictValidation.
             using Stream content = format == "gzip"
-                ? new GZipStream(input, CompressionMode.Decompress, leaveOpen: true)
+                ? new GZipStream(new GzipInput(input), CompressionMode.Decompress)
                 : new DecompressionStream(input, leaveOpen: true);
             read(content);
         }
@@ -83,6 +82,24 @@ internal static class Compression
         catch (Exception e)
         {
             return ExceptionDispatchInfo.Capture(e);
+        }
+    }
+
+    /// <summary>Notices a file that is cut off, which GZipStream accepts in silence. It adds a byte that cannot begin another gzip
+    /// file. After a whole file, GZipStream stops at that byte. In any other case it asks for more.</summary>
+    /// <remarks>The runtime's switch UseStrictValidation would also apply to the kubelet's SPDY headers, which have no end.</remarks>
+    private sealed class GzipInput(Stream inner) : DumpStream(inner)
+    {
+        private bool _hasEnded;
+
+        public override int Read(Span<byte> buffer)
+        {
+            if (_hasEnded) throw new InvalidDataException("the compressed data ends too early");
+            var length = base.Read(buffer);
+            if (length > 0 || buffer.IsEmpty) return length;
+            _hasEnded = true;
+            buffer[0] = 0xFF;
+            return 1;
         }
     }
 }

@@ -46,10 +46,12 @@ internal static partial class DumpDocuments
     {
         var kinds = 0;
         var versions = 0;
+        var documents = 1;
         foreach (var match in TopLevelLine().EnumerateMatches(text))
         {
             var line = text.AsSpan(match.Index, match.Length);
             if (line is "{") return false;
+            if (match.Index > 0 && line is "---" or "...") documents++;
             if (line.StartsWith("apiVersion", StringComparison.Ordinal)) versions++;
             if (!line.StartsWith("kind", StringComparison.Ordinal)) continue;
             var kind = line["kind:".Length..].Trim().ToString();
@@ -57,7 +59,7 @@ internal static partial class DumpDocuments
             kinds++;
         }
 
-        return kinds > 0 && kinds == versions;
+        return kinds >= documents && kinds == versions;
     }
 
     /// <summary>The kinds that a text names at any depth, without the suffix <c>List</c>. The text may be malformed.</summary>

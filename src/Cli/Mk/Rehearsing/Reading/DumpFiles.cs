@@ -22,6 +22,7 @@ internal sealed record DumpFile(string Name, DumpPath Path, bool IsNamed)
 internal sealed partial class DumpFiles(Action<DumpFile> found)
 {
     private const int MaxNesting = 6;
+    private const int TarMagicOffset = 257;
 
     /// <summary>What each file of an archive adds to the unpacked bytes, so that millions of empty files are refused too.</summary>
     private const int BytesPerEntry = 8 << 10;
@@ -31,7 +32,7 @@ internal sealed partial class DumpFiles(Action<DumpFile> found)
     public static string NameOf(string source) => source == ManifestSources.StandardInput ? "standard input" : source;
 
     /// <param name="source">A result of <see cref="ManifestSources.Resolve"/>.</param>
-    /// <exception cref="CommandException">Something cannot be read, is damaged, or exceeds one of the <see cref="DumpLimits"/>.</exception>
+    /// <exception cref="CommandException">A file cannot be read, is damaged, or exceeds a limit.</exception>
     public void Read(string source)
     {
         if (Directory.Exists(source)) ReadFolder(source);
@@ -98,26 +99,38 @@ internal sealed partial class DumpFiles(Action<DumpFile> found)
     private void ReadContent(DumpFile file, Stream stream, int nesting, bool isDecompressed = false)
     {
         if (nesting > MaxNesting) throw new CommandException($"{file.Name} is packed more than {MaxNesting} times; unpack it first");
+        using var input = new DumpStream(stream, isDecompressed ? bytes => Count(file, bytes) : null);
+        if (!TryUnpack(file, input, stream as FileStream, nesting + 1)) ReadText(file, input, nesting);
+
+        // The checksum of a compressed file is at its end.
+        if (isDecompressed) input.CopyTo(Stream.Null);
+    }
+
+    /// <summary>Returns false, and reads nothing, if the input is neither compressed nor an archive.</summary>
+    /// <param name="onDisk">The same bytes as <paramref name="input"/>, if they are a file of the system.</param>
+    private bool TryUnpack(DumpFile file, DumpStream input, FileStream? onDisk, int nesting)
+    {
         try
         {
-            using var input = new DumpStream(stream, isDecompressed ? bytes => Count(file, bytes) : null);
             if (Compression.FormatOf(input.Head) is { } format)
-                Compression.Decompress(file.Name, format, input, content => ReadContent(file, content, nesting + 1, isDecompressed: true));
-            else if (input.Head.Length > 257 && input.Head[257..].StartsWith("ustar"u8) && input.Head.Contains((byte)0))
-                ReadTar(file, input, nesting + 1);
+                Compression.Decompress(file.Name, format, input, content => ReadContent(file, content, nesting, isDecompressed: true));
+            else if (IsTar(input.Head))
+                ReadTar(file, input, nesting);
             else if (input.Head.StartsWith("PK\x03\x04"u8))
-                ReadZip(file, stream is FileStream { CanSeek: true } ? stream : Buffered(file, input), nesting + 1);
+                ReadZip(file, onDisk is { CanSeek: true } ? onDisk : Buffered(file, input), nesting);
             else
-                ReadText(file, input, nesting);
-
-            // The checksum of a compressed file is at its end.
-            if (isDecompressed) input.CopyTo(Stream.Null);
+                return false;
+            return true;
         }
         catch (Exception e) when (e is InvalidDataException or EndOfStreamException)
         {
             throw new CommandException($"{file.Name} is cut off or damaged: {e.Message}");
         }
     }
+
+    /// <summary>A text may have the same word at the same place, but has no zero bytes.</summary>
+    private static bool IsTar(ReadOnlySpan<byte> head) =>
+        head.Length > TarMagicOffset && head[TarMagicOffset..].StartsWith("ustar"u8) && head.Contains((byte)0);
 
     private void ReadText(DumpFile file, DumpStream input, int nesting)
     {

@@ -1,7 +1,7 @@
 namespace MiniKube.Cli.Mk.Rehearsing.Reading;
 
 /// <summary>Reads another stream forward, and shows its beginning in advance. It does not own that stream.</summary>
-internal sealed class DumpStream : Stream
+internal class DumpStream : Stream
 {
     private const int HeadBytes = 4096;
     private const int MaxReadBytes = 16 << 20;

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Cluster.Manifests;
 
 namespace MiniKube.Cli.Mk.Rehearsing.Reading;
 
-/// <summary>What one file has for the copy. A file that the user has named must be all objects; one that was found may be anything.</summary>
+/// <summary>What one file has for the copy. A file that the user has named must have only objects. Others may have anything.</summary>
 internal sealed partial class FileContents
 {
     private readonly DumpFile _file;
@@ -21,7 +21,7 @@ internal sealed partial class FileContents
     /// <summary>The kinds of which the file has a list, which may be empty.</summary>
     public HashSet<string> ListedKinds { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The lists that <c>--save</c> has written, without their items.</summary>
+    /// <summary>The lists that <c>--save</c> has written.</summary>
     public List<JsonObject> SavedCopies { get; } = [];
 
     /// <summary>Whether something was left out that may belong in the copy. The report then names the file.</summary>
