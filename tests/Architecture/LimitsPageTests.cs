@@ -17,7 +17,7 @@ public sealed class LimitsPageTests
 
         - An error or an event that a limit causes ends in `(MiniKube's limit NAME: AMOUNT)`. The store keeps etcd's words.
         - The metric `minikube_limit_reached_total{limit="NAME"}` counts how often a limit has refused, delayed or dropped something.
-          It does not count the limits of the store, or those under "Clusters of mk up".
+          It does not count the limits of the store, or those under "Clusters of mk up" and "The mk command".
         - Limits apply to each process separately, and Kubernetes does not have them.
         - The bounds of parsers, schemas and CEL are on [another page](maximum-sizes.md).
 

@@ -26,6 +26,12 @@ public sealed class MkLayerTests() : LayerTests("src/Cli/Mk", Layers)
         ]),
         ("Kinds", ["Needs", "StoreAccess", "Doctor", "Mysteries", "Commands"]),
     ];
+
+    protected override IReadOnlyDictionary<string, string> InlineChecks { get; } = new Dictionary<string, string>
+    {
+        ["Rehearsing/Reading/DumpLimits.cs"] = "the size of an archive, while it is unpacked",
+        ["Rehearsing/Reading/DumpText.cs"] = "the size of a file, while it is read",
+    };
 }
 
 /// <summary>Holds the layers among the families of commands.</summary>
