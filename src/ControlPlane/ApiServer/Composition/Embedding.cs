@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Backends;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Hosting.Health;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
@@ -26,6 +27,9 @@ public sealed record Embedding
 
     /// <summary>Lets several servers share the schemas of custom resources.</summary>
     internal SchemaSource? Schemas { get; init; }
+
+    /// <summary>Returns the admission to use instead of the plugins of <see cref="AdmissionServices"/>. Called once.</summary>
+    internal Func<ServerParts, IAdmissionGate>? Admission { get; init; }
 
     internal void AddChecks(HealthChecks health)
     {

@@ -46,7 +46,8 @@ public static class RequestParts
         IAuthorizer authorizer = services.GetRequiredService<IAuthorizer>();
         FlowGate flows = Flows(options, storage, services, metrics, log);
         var reach = new ServerReach(time, storage.Reader, services.GetRequiredService<IObjectWriter>(), services);
-        ResourceDispatcher dispatcher = Dispatcher(storage, Admission(services, metrics, time), authorizer,
+        IAdmissionGate admission = embedding?.Admission?.Invoke(new ServerParts(storage, services)) ?? Admission(services, metrics, time);
+        ResourceDispatcher dispatcher = Dispatcher(storage, admission, authorizer,
             services.GetRequiredService<ServerLifetime>(), readers, time);
         var resources = new ResourceRequests(storage.Served, services.GetRequiredService<AggregatedRequests>(), authorizer, dispatcher,
             flows, new RequestCosts(storage.Caches), reach with { IsStrict = options.HasTenants, HasGuards = options.HasGuards })

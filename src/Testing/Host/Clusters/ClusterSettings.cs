@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Tuning;
@@ -60,6 +61,10 @@ internal sealed record ClusterSettings
     /// <summary>Sees each request before the journal does. Only the host sets this.</summary>
     [JsonIgnore]
     public Stage? Filter { get; set; }
+
+    /// <summary>Replaces the API server's admission. Only the host sets this.</summary>
+    [JsonIgnore]
+    public Func<ServerParts, IAdmissionGate>? Admission { get; set; }
 
     /// <summary>Runs when only the store and the API server do. Gets the administrator's client. Only the host sets this.</summary>
     [JsonIgnore]

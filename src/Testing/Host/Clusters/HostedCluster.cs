@@ -88,6 +88,7 @@ internal sealed class HostedCluster : IAsyncDisposable
         StorageParts? storage = null;
         var embedding = parts.Embedding(started.SetResult, settings.Filter) with
         {
+            Admission = settings.Admission,
             Schemas = settings.Schemas is { } schemas ? schemas.Get : null,
             Starting = (opened, stop) =>
             {
