@@ -12,8 +12,10 @@ public enum Harm
     AtRisk,
     NotJudged,
 
-    /// <summary>No pod is ready for a while.</summary>
+    /// <summary>For a while, no pod is ready, or fewer than the workload needs.</summary>
     Outage,
+
+    /// <summary>Some pods are ready, but fewer than the workload needs, until somebody acts or the drained node is back.</summary>
     Degraded,
     BlocksDrain,
 
@@ -21,8 +23,28 @@ public enum Harm
     Down,
 }
 
-/// <summary>The loss of some nodes, or the drain of one. Each loss starts from the copy, and each drain from the drain before it.</summary>
-public sealed record RehearsalFault(string Name, IReadOnlyList<string> Nodes, bool IsDrain);
+/// <summary>The parts of a report, in their order.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<CauseCategory>))]
+public enum CauseCategory
+{
+    StopsUpgrade,
+
+    /// <summary>The control plane, a webhook or DNS.</summary>
+    AffectsCluster,
+
+    /// <summary>The workload has replicas or a budget, and still falls below its need.</summary>
+    BuiltToSurvive,
+    StaysDown,
+    NoBudget,
+    SingleReplica,
+}
+
+/// <summary>The loss or the drain of some nodes. Each loss starts from the copy, and each drain from the drain before it.</summary>
+public sealed record RehearsalFault(string Name, IReadOnlyList<string> Nodes, bool IsDrain)
+{
+    /// <summary>Whether new nodes are added before the drain, and the drained nodes are removed.</summary>
+    public bool ReplacesNodes { get; init; }
+}
 
 /// <summary>The first line that <c>mk rehearse</c> sends to its host. One line follows for each object, and then one for each change.
 /// </summary>
@@ -33,6 +55,9 @@ public sealed record RehearsalRequest(
 {
     /// <summary>If the folder of a new simulated cluster has a file of this name, the cluster starts with its objects.</summary>
     public const string SeedFile = "seed";
+
+    /// <summary>Whether an autoscaler may add nodes. If null, the copy decides.</summary>
+    public bool? HasAutoscaler { get; init; }
 }
 
 /// <param name="Workload">Such as <c>Deployment shop/web</c>.</param>
@@ -43,6 +68,18 @@ public sealed record WorkloadVerdict(string Workload, Harm Harm, int Before, int
 {
     /// <summary>A short name that is the same for all faults that show the same weakness.</summary>
     public string? Weakness { get; init; }
+
+    /// <summary>A title that is the same for all verdicts with one cause, also in other workloads.</summary>
+    public string? Cause { get; init; }
+
+    /// <summary>Set for a finding. It is <see cref="CauseCategory.StopsUpgrade"/> also for a block that is not judged.</summary>
+    public CauseCategory? Category { get; init; }
+
+    /// <summary>Whether the workload stays below its need until somebody acts.</summary>
+    public bool IsLasting { get; init; }
+
+    /// <summary>The operator's object in which a change must be made, such as <c>Prometheus k8s</c>.</summary>
+    public string? ManagedBy { get; init; }
 
     public string? Reason { get; init; }
 
@@ -57,12 +94,20 @@ public sealed record FaultOutcome(string Fault, IReadOnlyList<WorkloadVerdict> V
 {
     /// <summary>Stands for the changes of <c>--apply</c>, which can do harm by themselves.</summary>
     public const string OfChange = "applying the change";
+
+    public bool IsDrain { get; init; }
 }
+
+/// <summary>A workload with pods that are not ready before any fault.</summary>
+/// <param name="IsDown">Whether it has fewer ready pods than it needs.</param>
+public sealed record UnreadyWorkload(string Workload, int Ready, int Pods, bool IsDown);
 
 /// <summary>A line that the host sends. It has the workloads when the copy is at rest, or an outcome, or an error.</summary>
 public sealed record RehearsalMessage
 {
     public IReadOnlyList<string>? Workloads { get; init; }
+
+    public IReadOnlyList<UnreadyWorkload>? Unready { get; init; }
 
     public IReadOnlyList<string>? Notes { get; init; }
 

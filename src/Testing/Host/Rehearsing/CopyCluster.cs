@@ -1,10 +1,15 @@
 using System.Collections.Concurrent;
+using System.Text;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Composition;
 using MiniKube.ControlPlane.Scheduler;
 using MiniKube.ControlPlane.Scheduler.Queue;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
@@ -12,7 +17,6 @@ using MiniKube.Node.Simulator;
 using MiniKube.Node.Simulator.Behaviors;
 using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Clusters;
-using MiniKube.Testing.Host.Journal;
 using MiniKube.Testing.Host.Observation;
 using MiniKube.Testing.Host.Simulation;
 
@@ -26,6 +30,8 @@ internal sealed class CopyCluster : IAsyncDisposable
     /// component seems to have work left.</summary>
     public const int Patient = 10, AwaitingRetry = 50, VeryPatient = 250;
 
+    private const string Json = "application/json";
+
     private static readonly RestRequest QuietPeriod = new() { QuietSeconds = 0.03, TimeoutSeconds = 600 };
     private static readonly TimeSpan Never = TimeSpan.FromDays(1);
 
@@ -33,51 +39,62 @@ internal sealed class CopyCluster : IAsyncDisposable
     /// </summary>
     private static readonly string[] Controllers =
     [
-        "deployment-controller", "replicaset-controller", "replicationcontroller-controller", "statefulset-controller",
-        "daemonset-controller", "job-controller", "disruption-controller", "node-lifecycle-controller",
-        "persistentvolume-binder-controller", "ephemeral-volume-controller", "resourceclaim-controller",
+        "replicaset-controller", "replicationcontroller-controller", "statefulset-controller", "daemonset-controller", "job-controller",
+        "disruption-controller", "node-lifecycle-controller", "persistentvolume-binder-controller", "ephemeral-volume-controller",
+        "resourceclaim-controller",
     ];
 
     private readonly HostedCluster _cluster;
     private readonly ILoggerFactory _logs;
     private readonly RunningComponents _nodes;
     private readonly ConcurrentDictionary<string, Rejection> _rejections = new(StringComparer.Ordinal);
+
+    /// <summary>The pods whose stand-ins were refused. Their operators would try again.</summary>
+    private readonly List<Pod> _refusedStandIns = [];
     private RunningComponents? _workers;
 
     /// <summary>Work that was never done, and is no longer waited for.</summary>
     private readonly HashSet<string> _stuck = new(StringComparer.Ordinal);
     private HashSet<string> _stuckInCopy = [];
+    private bool _isSaved;
 
-    private CopyCluster(HostedCluster cluster, CopyStore store, ILoggerFactory logs) =>
-        (_cluster, Store, _logs, _nodes) = (cluster, store, logs, new RunningComponents(logs));
+    private CopyCluster(HostedCluster cluster, ILoggerFactory logs) =>
+        (_cluster, _logs, _nodes) = (cluster, logs, new RunningComponents(logs));
 
-    public CopyStore Store { get; }
+    public required CopyStore Store { get; init; }
+
+    public required CopyAdmission Admission { get; init; }
 
     public SimulatorControl Simulator { get; } = new();
 
     public KubeClient Client => _cluster.Admin;
-
-    public RequestJournal Journal => _cluster.Parts.Journal;
 
     /// <summary>Returns when the nodes have been taken over. The scheduler and the controllers do not run yet.</summary>
     public static async Task<CopyCluster> StartAsync(IEnumerable<string> objects, string folder, ILoggerFactory logs,
         CancellationToken cancellationToken)
     {
         CopyStore? store = null;
+        CopyAdmission? admission = null;
         var settings = new ClusterSettings
         {
             Nodes = 0,
             Controllers = [],
             Scheduler = false,
             IsTemporary = true,
-            ApiServerFlags = ["--disable-admission-plugins=ServiceAccount", "--history-retention=0s", "--etcd-compaction-interval=15s"],
-            Filter = new Stage("no events", DropEventsAsync),
+            ApiServerFlags =
+            [
+                "--disable-admission-plugins=ServiceAccount,MutatingAdmissionWebhook,ValidatingAdmissionWebhook",
+                "--history-retention=0s", "--etcd-compaction-interval=15s",
+            ],
+            Admission = server => admission = new CopyAdmission(server),
+            Filter = new Stage("rehearsal",
+                (exchange, next) => IsEvent(exchange) ? DropAsync(exchange) : admission!.NoteInvalidPodAsync(exchange, next)),
             Seed = (storage, stop) => (store = new CopyStore(storage))
                 .PutAsync(new CopyLoader(storage, TimeProvider.System.GetUtcNow()).Load(objects), stop),
         };
         var hosted = await HostedCluster.StartAsync(settings, new ClusterPaths(folder), ClusterPorts.Free(), logs, cancellationToken);
-        var cluster = new CopyCluster(hosted, store!, logs);
-        cluster.Simulator.Rules.Add(new PodRuleSpec(Takeover.With(null, Takeover.KeepRunning, "true")));
+        var cluster = new CopyCluster(hosted, logs) { Store = store!, Admission = admission! };
+        cluster.Simulator.Rules.Add(new PodRuleSpec(ObjectAdapter.With(null, ObjectAdapter.KeepRunning, "true")));
         var options = ClusterSimulation.Options(0, hosted.Paths, controllers: null) with
         {
             NodeGroup = "system:masters",
@@ -91,13 +108,17 @@ internal sealed class CopyCluster : IAsyncDisposable
     /// <summary>The delays that only protect a real control plane are shortened.</summary>
     public async Task StartWorkersAsync(CancellationToken cancellationToken)
     {
-        var hasQuotas = (await Store.ListAsync<ResourceQuota>(cancellationToken)).Count > 0;
+        List<string> names = [.. Controllers];
+        if ((await Store.ListAsync<ResourceQuota>(cancellationToken)).Count > 0) names.Add("resourcequota-controller");
+
+        // No rollout begins after the copy is saved. From then on, this controller would only write statuses that no verdict reads.
+        if (!_isSaved) names.Add("deployment-controller");
         var controllers = new ControllerManagerOptions
         {
             Process = new()
             {
                 Kubeconfig = _cluster.Paths.AdminKubeconfig,
-                Controllers = hasQuotas ? [.. Controllers, "resourcequota-controller"] : Controllers,
+                Controllers = names,
                 KubeApiQps = 1e6,
                 SecurePort = 0,
                 LeaderElection = new() { LeaderElect = false },
@@ -117,6 +138,8 @@ internal sealed class CopyCluster : IAsyncDisposable
             Diagnosed = (pod, diagnosis) => _rejections[pod.Uid] = new Rejection(diagnosis.DescribeFilters(), diagnosis.Causes()),
         };
         _rejections.Clear();
+        _refusedStandIns.Clear();
+        Admission.Refusals.Clear();
         _workers = new RunningComponents(_logs);
         await _workers.StartAsync(services => services.AddControllerManager(controllers).AddScheduler(scheduler));
     }
@@ -127,6 +150,7 @@ internal sealed class CopyCluster : IAsyncDisposable
         await StopWorkersAsync();
         await Store.SaveAsync(cancellationToken);
         _stuckInCopy = [.. _stuck];
+        _isSaved = true;
     }
 
     /// <summary>Stops the scheduler and the controllers, and undoes a fault.</summary>
@@ -138,32 +162,37 @@ internal sealed class CopyCluster : IAsyncDisposable
         foreach (var node in revived) await Simulator.WaitForNodeAsync(node, isAlive: true, cancellationToken);
     }
 
-    public Task<Moment> ReadAsync(CancellationToken cancellationToken) => Moment.ReadAsync(Store, _rejections, cancellationToken);
+    public async Task<CopySnapshot> ReadAsync(CancellationToken cancellationToken) =>
+        Admission.Volumes = await Store.ReadAsync(_rejections, Admission.Refusals, cancellationToken);
 
-    /// <summary>Waits for rest. The state shows most work that is left. For the rest, the quiet periods are stretched under load.</summary>
+    /// <summary>Waits for rest. It skips two waits on the way: for disks that are free, and for retries after a webhook is back.</summary>
     /// <param name="serving">The number of pods that serve if all is well. With fewer, the wait is more patient.</param>
     /// <exception cref="ClusterException">The cluster does not come to rest.</exception>
-    public async Task<Moment> RestAsync(int serving, CancellationToken cancellationToken, int patience = Patient)
+    public async Task<CopySnapshot> SettleAsync(int serving, CancellationToken cancellationToken, int patience = Patient)
     {
-        var (sequence, quiet, needed) = (-1L, 0, 0);
-        Moment? moment = null;
-        while (moment is null || quiet < needed)
+        var retried = new HashSet<string>(StringComparer.Ordinal);
+        while (true)
         {
-            var rest = await new RestWait(Journal, QuietPeriod).RunAsync(cancellationToken);
-            if (!rest.AtRest) throw new ClusterException($"the copy does not come to rest, because {rest.Message}");
-            if (_workers is { Ended.IsCompleted: true }) await _workers.StopAsync();
-            if (rest.Sequence != sequence || moment is null)
-            {
-                (moment, sequence, quiet) = (await ReadAsync(cancellationToken), rest.Sequence, 0);
-                needed = !_stuck.IsSupersetOf(moment.Outstanding()) ? VeryPatient
-                    : moment.Serving < serving || (serving > 0 && moment.Pods.Exists(Moment.IsUnplaced)) ? patience : 1;
-            }
+            var snapshot = await WaitUntilIdleAsync(serving, patience, cancellationToken);
+            var attached = DiskAttachment.Attach(snapshot);
+            foreach (var pod in attached) await Store.PutAsync(pod, cancellationToken);
 
-            quiet++;
+            var retries = snapshot.Refusals.Values.Where(refusal => IsOver(refusal, snapshot) && retried.Add(refusal.Owner.Uid)).ToList();
+            foreach (var refusal in retries) await RetryAsync(refusal, cancellationToken);
+            if (attached.Count + retries.Count == 0) return snapshot;
         }
+    }
 
-        _stuck.UnionWith(moment.Outstanding());
-        return moment;
+    /// <summary>Creates a pod like this one. For a pod whose controller the copy lacks, that takes room and shows whether there is any.
+    /// </summary>
+    public async Task CreateLikeAsync(Pod pod, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var like = ApiJson.Serialize(ObjectAdapter.Like(pod));
+        var path = BuiltInResources.Of<Pod>().Path(pod.Namespace) + (isDryRun ? "?dryRun=All" : "");
+
+        // Admission records a refusal.
+        var response = await Client.Raw.SendAsync(HttpMethod.Post, path, like, Json, Json, cancellationToken);
+        if (!response.IsSuccess && !isDryRun) _refusedStandIns.Add(pod);
     }
 
     public async ValueTask DisposeAsync()
@@ -174,10 +203,63 @@ internal sealed class CopyCluster : IAsyncDisposable
     }
 
     /// <summary>Events would be half of all writes, and no verdict uses them. Their writers do not read the response.</summary>
-    private static Task DropEventsAsync(Exchange exchange, Handler next) =>
-        exchange is { Info.ResourceName: "events", Http.Request.Method: not "GET" }
-            ? exchange.Http.Request.Body.CopyToAsync(Stream.Null, exchange.Http.RequestAborted)
-            : next(exchange);
+    private static bool IsEvent(Exchange exchange) => exchange is { Info.ResourceName: "events", Http.Request.Method: not "GET" };
+
+    private static Task DropAsync(Exchange exchange) => exchange.Http.Request.Body.CopyToAsync(Stream.Null, exchange.Http.RequestAborted);
+
+    /// <summary>The state shows most work that is left. For the rest, the quiet periods are stretched under load.</summary>
+    private async Task<CopySnapshot> WaitUntilIdleAsync(int serving, int patience, CancellationToken cancellationToken)
+    {
+        CopySnapshot? snapshot = null;
+        HashSet<string> pending = [];
+        var sequence = -1L;
+        var periodsLeft = 1;
+        for (; periodsLeft > 0; periodsLeft--)
+        {
+            var rest = await new RestWait(_cluster.Parts.Journal, QuietPeriod).RunAsync(cancellationToken);
+            if (!rest.AtRest) throw new ClusterException($"the copy does not come to rest, because {rest.Message}");
+            if (_workers is { Ended.IsCompleted: true }) await _workers.StopAsync();
+            var isUnchanged = rest.Sequence == sequence && pending.Count == 0;
+            if (isUnchanged) continue;
+
+            // Something has happened, or is due. A refusal is no change in the journal, so the state is read again.
+            var hasChanged = rest.Sequence != sequence;
+            sequence = rest.Sequence;
+            snapshot = await ReadAsync(cancellationToken);
+            pending = new PendingWork(snapshot).Uids();
+            pending.ExceptWith(_stuck);
+            var lacksPods = snapshot.Serving < serving || (serving > 0 && snapshot.Pods.Exists(CopySnapshot.IsUnplaced));
+            if (pending.Count == 0) periodsLeft = lacksPods ? patience : 1;
+            else if (hasChanged) periodsLeft = VeryPatient;
+        }
+
+        _stuck.UnionWith(pending);
+        return snapshot!;
+    }
+
+    /// <summary>Whether the webhook that has refused a pod is back.</summary>
+    private bool IsOver(Refusal refusal, CopySnapshot snapshot)
+    {
+        if (refusal.Webhook is not { } webhook) return false;
+        var backends = snapshot.PodsIn(webhook.Service.Namespace).Where(webhook.IsServedBy);
+        return backends.Any(pod => snapshot.Serves(pod) && Admission.Webhooks.HasStarted(pod));
+    }
+
+    /// <summary>Creates an operator's pods again. For any other owner, a change ends its controller's backoff.</summary>
+    private async Task RetryAsync(Refusal refusal, CancellationToken cancellationToken)
+    {
+        Admission.Refusals.TryRemove(refusal.Owner.Uid, out _);
+        var standIns = _refusedStandIns.FindAll(pod => CopySnapshot.OwnerReferenceOf(pod)?.Uid == refusal.Owner.Uid);
+        _refusedStandIns.RemoveAll(standIns.Contains);
+        foreach (var pod in standIns) await CreateLikeAsync(pod, isDryRun: false, cancellationToken);
+
+        var annotations = new JsonObject { [ObjectAdapter.Prefix + "retry"] = Guid.NewGuid().ToString() };
+        var patch = new JsonObject { ["metadata"] = new JsonObject { ["annotations"] = annotations } };
+        var type = BuiltInResources.ForKind(refusal.Owner.ApiVersion, refusal.Owner.Kind);
+        if (type is null) return;
+        await Client.Raw.SendAsync(HttpMethod.Patch, type.Path(refusal.Namespace, refusal.Owner.Name),
+            Encoding.UTF8.GetBytes(patch.ToJsonString()), "application/merge-patch+json", Json, cancellationToken);
+    }
 
     private async Task StopWorkersAsync()
     {

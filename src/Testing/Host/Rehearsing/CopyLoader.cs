@@ -37,6 +37,12 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
     private readonly HashSet<string> _namespaces = new(StringComparer.Ordinal);
     private readonly Dictionary<string, PodSpec> _priorities = new(StringComparer.Ordinal);
     private readonly List<PodDisruptionBudget> _budgets = [];
+    private readonly List<Pod> _pods = [];
+    private readonly HashSet<string> _uids = new(StringComparer.Ordinal);
+
+    /// <summary>By the UID of a StatefulSet, the revision that its newest pods have in the real cluster.</summary>
+    private readonly Dictionary<string, string?> _updateRevisions = new(StringComparer.Ordinal);
+    private bool _hasPriorityClasses;
     private uint _addresses;
 
     /// <param name="documents">Pods come last.</param>
@@ -44,9 +50,13 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
     public Dictionary<string, byte[]> Load(IEnumerable<string> documents)
     {
         foreach (var document in documents) Add(JsonNode.Parse(document)!.AsObject(), replaces: true);
+        foreach (var budget in _budgets.ToList()) FixScale(budget);
 
         // A dump often lacks these two kinds, and the pods say enough about them.
         foreach (var name in _namespaces) AddMissing(new Namespace { Metadata = Named(name), Status = new() { Phase = "Active" } });
+
+        // If the dump has priority classes, one that it lacks was deleted, and the real cluster refuses new pods too.
+        if (_hasPriorityClasses) return _stored;
         foreach (var (name, pod) in _priorities)
             AddMissing(new PriorityClass { Metadata = Named(name), Value = pod.Priority ?? 0, PreemptionPolicy = pod.PreemptionPolicy });
         return _stored;
@@ -71,6 +81,8 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
         copied.Metadata.Remove("resourceVersion");
         if (copied.Metadata.Uid is null or "") copied.Metadata.Uid = Guid.NewGuid().ToString();
         DocumentRules.Default(resource, copied);
+        _hasPriorityClasses |= kind == "PriorityClass";
+        _uids.Add(copied.Metadata.Uid);
         if (resource.Namespaced) _namespaces.Add(copied.Metadata.Namespace);
         if (IsWanted(kind, copied)) _stored[key] = Adapt(kind, copied) is { } adapted ? ApiJson.Serialize(adapted) : copied.Json;
     }
@@ -84,7 +96,6 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
             : _nodes.TryGetValue(name, out var node) && !(pod.IsBeingDeleted && node.IsReady)),
         "ReplicaSet" => copied.As<ReplicaSet>().Spec?.Replicas > 0,
         "Job" => copied.As<Job>().Status?.Conditions?.Any(c => c is { Type: "Complete" or "Failed", Status: "True" }) != true,
-        "Service" => copied.As<Service>().Spec?.Selector is { Count: > 0 },
         _ => true,
     };
 
@@ -101,13 +112,13 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
         "Pod" => Adapt(copied.As<Pod>()),
         "Deployment" when copied.As<Deployment>() is { Spec: { } spec } owner => owner with
         {
-            Spec = spec with { Template = Takeover.Template(spec.Template), MinReadySeconds = default },
+            Spec = spec with { Template = ObjectAdapter.Template(spec.Template), MinReadySeconds = default },
             Status = (owner.Status ?? new()) with { ObservedGeneration = null },
         },
         "ReplicaSet" when copied.As<ReplicaSet>() is { Spec: { } spec } owner =>
-            owner with { Spec = spec with { Template = Takeover.Template(spec.Template), MinReadySeconds = default } },
+            owner with { Spec = spec with { Template = ObjectAdapter.Template(spec.Template), MinReadySeconds = default } },
         "ReplicationController" when copied.As<ReplicationController>() is { Spec: { } spec } owner =>
-            owner with { Spec = spec with { Template = Takeover.Template(spec.Template), MinReadySeconds = default } },
+            owner with { Spec = spec with { Template = ObjectAdapter.Template(spec.Template), MinReadySeconds = default } },
         "StatefulSet" when copied.As<StatefulSet>() is { Spec: { } spec } owner => owner with
         {
             Spec = spec with { Template = Revise(owner, spec.Template), MinReadySeconds = default },
@@ -119,14 +130,15 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
             Status = new(),
         },
         "Job" when copied.As<Job>() is { Spec: { } spec } owner =>
-            owner with { Spec = spec with { Template = Takeover.Template(spec.Template), ActiveDeadlineSeconds = null } },
+            owner with { Spec = spec with { Template = ObjectAdapter.Template(spec.Template), ActiveDeadlineSeconds = null } },
         "PodDisruptionBudget" => Adapt(copied.As<PodDisruptionBudget>()),
-        "StorageClass" => Takeover.Class(copied.As<StorageClass>()),
-        "Service" => Takeover.Service(copied.As<Service>()),
+        "StorageClass" => ObjectAdapter.Class(copied.As<StorageClass>()),
+        "Service" => ObjectAdapter.Service(copied.As<Service>()),
         _ => null,
     };
 
-    private KubeNode Adapt(KubeNode node) => _nodes[node.Name] = Takeover.Node(node, node.InternalIPs.FirstOrDefault() ?? NewAddress());
+    private KubeNode Adapt(KubeNode node) =>
+        _nodes[node.Name] = ObjectAdapter.Node(node, node.InternalIPs.FirstOrDefault() ?? NewAddress());
 
     /// <summary>Its condition shows when the controller has seen it. After a failure, the controller sets no observed generation.</summary>
     private PodDisruptionBudget Adapt(PodDisruptionBudget budget)
@@ -135,10 +147,25 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
         return budget with { Status = new() { ObservedGeneration = budget.Metadata?.Generation } };
     }
 
+    /// <summary>The copy cannot ask an operator for its number of replicas. So a budget that depends on that number gets the count that it
+    /// has in the real cluster, unless it fails there too.</summary>
+    private void FixScale(PodDisruptionBudget budget)
+    {
+        if (!DisruptionPlan.NeedsScale(budget) || DisruptionPlan.FailureOf(budget) is not null) return;
+        var selector = Selector.From(budget.Spec?.Selector);
+        var pods = _pods.FindAll(pod => pod.Namespace == budget.Namespace && selector.Matches(pod.Labels));
+        if (!pods.Exists(pod => pod.ControllerRef is { Kind: not ("Job" or "DaemonSet") } owner && !_uids.Contains(owner.Uid))) return;
+
+        var status = budget.Status is { ExpectedPods: > 0 } real ? real : DisruptionPlan.Status(budget, pods, pods.Count, now);
+        var counted = budget with { Spec = budget.Spec! with { MinAvailable = status.DesiredHealthy, MaxUnavailable = null } };
+        Add(ApiJson.ToDocument(counted), replaces: true);
+    }
+
     /// <summary>ControllerRevisions are not copied, so all pods of a set count as up to date.</summary>
     private PodTemplateSpec Revise(IKubeObject owner, PodTemplateSpec? copied)
     {
-        var template = Takeover.Template(copied);
+        var template = ObjectAdapter.Template(copied);
+        _updateRevisions[owner.Uid] = (owner as StatefulSet)?.Status?.UpdateRevision;
         _revisions[owner.Uid] = RevisionPlan.FirstPodLabel(owner, template);
         return template;
     }
@@ -148,15 +175,25 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
         // Without a node, a finished pod is seen only by its budget.
         if (copied.IsTerminal) return copied with { Spec = copied.Spec! with { NodeName = null } };
         if (copied.Spec!.PriorityClassName is { Length: > 0 } priority) _priorities[priority] = copied.Spec;
-        var pod = Takeover.Pod(copied);
+        var pod = ObjectAdapter.Pod(copied);
+        _pods.Add(pod);
+        if (IsOutdated(pod))
+        {
+            var annotations = ObjectAdapter.With(pod.Annotations, ObjectAdapter.Outdated, "true");
+            pod = pod with { Metadata = pod.Metadata! with { Annotations = annotations } };
+        }
+
         if (_revisions.TryGetValue(pod.ControllerRef?.Uid ?? "", out var hash))
-            pod = pod with { Metadata = pod.Metadata! with { Labels = Takeover.With(pod.Labels, DaemonPods.HashLabel, hash) } };
+            pod = pod with { Metadata = pod.Metadata! with { Labels = ObjectAdapter.With(pod.Labels, DaemonPods.HashLabel, hash) } };
         var status = (pod.Status ?? new()) with { Conditions = null, NominatedNodeName = null, Phase = PodPhase.Pending };
         if (pod.Spec!.NodeName is not { Length: > 0 } node) return pod with { Status = status };
         if (!_nodes[node].IsReady) return pod;
         return RunningPods.Started(pod with { Status = status with { PodIP = status.PodIP ?? NewAddress() } },
             _nodes[node].InternalIPs.First(), now);
     }
+
+    private bool IsOutdated(Pod pod) => _updateRevisions.GetValueOrDefault(pod.ControllerRef?.Uid ?? "") is { } newest
+        && pod.Labels.GetValueOrDefault(DaemonPods.HashLabel, newest) != newest;
 
     private string NewAddress() => NodeAddresses.At(SpareAddresses, ++_addresses).ToString();
 }

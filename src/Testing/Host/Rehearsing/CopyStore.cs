@@ -5,6 +5,13 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Api.Types.Batch;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Policy;
+using MiniKube.Machinery.Api.Types.Storage;
+using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Testing.Host.Rehearsing;
 
@@ -55,6 +62,9 @@ internal sealed class CopyStore(StorageParts storage)
             cancellationToken);
     }
 
+    public Task DeleteAsync(Pod pod, CancellationToken cancellationToken) =>
+        storage.Client.DeleteAsync(storage.Keys.Key(ResourceOf<Pod>(), pod.Namespace, pod.Name), cancellationToken);
+
     /// <summary>Waits until the caches have all writes so far.</summary>
     public async Task CatchUpAsync(CancellationToken cancellationToken)
     {
@@ -65,6 +75,34 @@ internal sealed class CopyStore(StorageParts storage)
     public async Task<List<T>> ListAsync<T>(CancellationToken cancellationToken)
         where T : class =>
         [.. (await storage.Reader.SnapshotAsync(ResourceOf<T>(), cancellationToken)).Items.Range().Select(o => o.As<T>())];
+
+    public async Task<CopySnapshot> ReadAsync(IReadOnlyDictionary<string, Rejection> rejections,
+        IReadOnlyDictionary<string, Refusal> refusals, CancellationToken cancellationToken)
+    {
+        await CatchUpAsync(cancellationToken);
+        IKubeObject[] owners =
+        [
+            .. await ListAsync<Deployment>(cancellationToken), .. await ListAsync<ReplicaSet>(cancellationToken),
+            .. await ListAsync<StatefulSet>(cancellationToken), .. await ListAsync<DaemonSet>(cancellationToken),
+            .. await ListAsync<Job>(cancellationToken), .. await ListAsync<ReplicationController>(cancellationToken),
+        ];
+        var volumes = (await ListAsync<PersistentVolume>(cancellationToken)).ToDictionary(v => v.Name, StringComparer.Ordinal);
+        var drivers = await ListAsync<CSIDriver>(cancellationToken);
+        HashSet<string> unattached = [.. drivers.Where(driver => driver.Spec?.AttachRequired == false).Select(driver => driver.Name)];
+        return new CopySnapshot
+        {
+            // A finished pod without a node is only there for its budget.
+            Pods = (await ListAsync<Pod>(cancellationToken)).FindAll(pod => !pod.IsTerminal || CopySnapshot.NodeOf(pod).Length > 0),
+            Nodes = (await ListAsync<KubeNode>(cancellationToken)).ToDictionary(node => node.Name, StringComparer.Ordinal),
+            Owners = owners.DistinctBy(owner => owner.Uid).ToDictionary(owner => owner.Uid, StringComparer.Ordinal),
+            Budgets = await ListAsync<PodDisruptionBudget>(cancellationToken),
+            Claims = (await ListAsync<PersistentVolumeClaim>(cancellationToken)).ToDictionary(claim => claim.Key,
+                claim => (claim, volumes.GetValueOrDefault(claim.Spec?.VolumeName ?? "")), StringComparer.Ordinal),
+            Disks = [.. volumes.Values.Where(volume => DiskAttachment.IsDisk(volume, unattached)).Select(volume => volume.Name)],
+            Rejections = rejections.ToDictionary(rejection => rejection.Key, rejection => rejection.Value),
+            Refusals = refusals.ToDictionary(refusal => refusal.Key, refusal => refusal.Value),
+        };
+    }
 
     /// <summary>Remembers the present state for <see cref="RestoreAsync"/>. Nothing may write meanwhile.</summary>
     public async Task SaveAsync(CancellationToken cancellationToken)

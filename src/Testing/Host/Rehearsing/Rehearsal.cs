@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Cluster.Simulated;
-using static System.FormattableString;
+using MiniKube.Testing.Host.Rehearsing.Judging;
 
 namespace MiniKube.Testing.Host.Rehearsing;
 
@@ -10,87 +10,67 @@ internal sealed class Rehearsal(CopyCluster cluster, RehearsalRequest request, A
     /// <summary>How often a loss is tried if pods compete for room.</summary>
     private const int Attempts = 5;
 
-    private readonly FaultRunner _faults = new(cluster, TimeProvider.System);
-
     public async Task RunAsync(IReadOnlyList<string> changes, CancellationToken cancellationToken)
     {
         // 1. The copy must stay at rest without a fault.
         var loaded = await cluster.ReadAsync(cancellationToken);
+        cluster.Admission.Admitted = AdmittedSpec.Of(loaded);
         await cluster.StartWorkersAsync(cancellationToken);
-        var copy = await cluster.RestAsync(int.MaxValue, cancellationToken);
-        var restless = Restless(loaded, copy);
-        var notes = Notes(restless, copy);
+        var unchanged = await cluster.SettleAsync(int.MaxValue, cancellationToken);
 
         // 2. The changes are applied. The state that follows is the one that each fault starts from.
-        var unchanged = copy;
         foreach (var change in changes) await Changes.ApplyAsync(cluster.Client, change, cancellationToken);
-        if (changes.Count > 0) copy = await cluster.RestAsync(int.MaxValue, cancellationToken);
+        var original = changes.Count > 0 ? await cluster.SettleAsync(int.MaxValue, cancellationToken) : unchanged;
         await cluster.SaveAsync(cancellationToken);
         if (request.KeepIn is { } file) await cluster.Store.ExportAsync(file, cancellationToken);
-        var gaps = await CopyGaps.ReadAsync(cluster.Store, loaded, cancellationToken) with { Unread = request.Unread, Restless = restless };
-        string[] controlPlane = copy.Nodes.Values.Any(FaultRunner.IsOfControlPlane) ? [Judge.ControlPlane] : [];
-        send(new() { Workloads = [.. controlPlane, .. copy.Workloads.Select(pods => pods.Key)], Notes = notes });
-        if (changes.Count > 0) send(new() { Outcome = new(FaultOutcome.OfChange, [.. Unplaceable(unchanged, copy)]) });
+
+        var webhooks = await FindWebhooksAsync(original, cancellationToken);
+        var gaps = await CopyGaps.ReadAsync(cluster.Store, cancellationToken) with
+        {
+            Unread = request.Unread,
+            Restless = CopyGaps.FindRestless(loaded, unchanged),
+            UnservedWebhooks = cluster.Admission.Webhooks.Unserved,
+            Autoscaler = Autoscaler.Assume(original, request.HasAutoscaler),
+        };
+        var facts = new CopyFacts(original, gaps) { Webhooks = webhooks, StartTimes = StartingPods.TimesOf(loaded) };
+        send(new() { Workloads = facts.Workloads(), Unready = facts.Unready(), Notes = [.. gaps.Notes()] });
+        if (changes.Count > 0) send(new() { Outcome = new(FaultOutcome.OfChange, ChangeJudge.Verdicts(unchanged, facts)) });
 
         // 3. Each loss is tried on its own.
-        foreach (var fault in request.Faults.Where(fault => !fault.IsDrain))
-            send(new() { Outcome = new(fault.Name, await LoseAsync(fault, copy, gaps, cancellationToken)) });
+        foreach (var loss in request.Faults.Where(fault => !fault.IsDrain))
+            send(new() { Outcome = new(loss.Name, await LoseAsync(loss, facts, cancellationToken)) });
 
         // 4. The nodes are drained in turn.
-        if (request.Faults.Any(fault => fault.IsDrain)) await cluster.StartWorkersAsync(cancellationToken);
-        foreach (var fault in request.Faults.Where(fault => fault.IsDrain))
+        var drains = request.Faults.Where(fault => fault.IsDrain).ToList();
+        if (drains.Count > 0) await cluster.StartWorkersAsync(cancellationToken);
+        var upgrade = new DrainRunner(cluster, facts, drains);
+        foreach (var drain in drains)
         {
-            var trial = await _faults.DrainAsync(fault, copy, cancellationToken);
-            send(new() { Outcome = new(fault.Name, Judge.Worst([new Judge(trial, gaps).Verdicts()])) });
-            copy = trial.After;
+            var run = await upgrade.RunAsync(drain, cancellationToken);
+            send(new() { Outcome = new(drain.Name, Judge.Worst([new Judge(run, facts).Verdicts()])) { IsDrain = true } });
         }
     }
 
-    private async Task<List<WorkloadVerdict>> LoseAsync(RehearsalFault fault, Moment copy, CopyGaps gaps,
-        CancellationToken cancellationToken)
+    private async Task<List<WorkloadVerdict>> LoseAsync(RehearsalFault loss, CopyFacts facts, CancellationToken cancellationToken)
     {
-        List<List<WorkloadVerdict>> attempts = [];
-        for (var hasCompetition = true; hasCompetition && attempts.Count < Attempts;)
-        {
-            var trial = await _faults.LoseAsync(fault, copy, attempts.Count, cancellationToken);
-            hasCompetition = attempts.Count > 0 || new Competition(trial).Exists;
-            attempts.Add(new Judge(trial, gaps).Verdicts());
-        }
-
+        var runner = new LossRunner(cluster, facts, TimeProvider.System);
+        var first = new Judge(await runner.RunAsync(loss, 0, cancellationToken), facts);
+        List<List<WorkloadVerdict>> attempts = [first.Verdicts()];
+        while (attempts.Count < Attempts && first.DependsOnOrder)
+            attempts.Add(new Judge(await runner.RunAsync(loss, attempts.Count, cancellationToken), facts).Verdicts());
         return Judge.Worst(attempts);
     }
 
-    private static HashSet<string> Restless(Moment loaded, Moment rested)
+    /// <summary>Returns the webhooks that new pods need. A dry run for each workload shows which webhooks see its pods.</summary>
+    private async Task<List<Webhook>> FindWebhooksAsync(CopySnapshot original, CancellationToken cancellationToken)
     {
-        var (before, after) = (Placements(loaded), Placements(rested));
-        before.SymmetricExceptWith(after);
-        return [.. before.Select(placement => placement.Workload)];
+        var webhooks = cluster.Admission.Webhooks;
+        await webhooks.LoadAsync(cluster.Store, cancellationToken);
+        if (webhooks.IsEmpty) return [];
 
-        static HashSet<(string Workload, string Uid, string Node)> Placements(Moment moment) =>
-            [.. moment.Pods.Select(pod => (moment.WorkloadOf(pod), pod.Uid, Moment.NodeOf(pod)))];
-    }
-
-    private static List<string> Notes(HashSet<string> restless, Moment copy) =>
-    [
-        .. restless.Order(StringComparer.Ordinal).Select(workload => $"{workload} changes in the copy even without a fault."),
-        .. copy.Workloads.Select(pods => (pods.Key, All: pods.Count(), Ready: pods.Count(copy.Serves))).Where(w => w.Ready < w.All)
-            .Select(w => Invariant($"{w.Key} has {w.Ready} of {w.All} pods ready before any fault.")),
-    ];
-
-    /// <summary>The workloads that the change itself leaves with pods that find no node.</summary>
-    private static IEnumerable<WorkloadVerdict> Unplaceable(Moment before, Moment after)
-    {
-        foreach (var pods in after.Workloads)
-        {
-            if (pods.FirstOrDefault(pod => Moment.IsUnplaced(pod) && !before.PodsByUid.ContainsKey(pod.Uid)) is not { } pending) continue;
-            var (weakness, ready) = (Weaknesses.OfScheduling(pending, after, "Its"), pods.Count(after.Serves));
-            yield return new(pods.Key, ready > 0 ? Harm.Degraded : Harm.Down, before.Workloads[pods.Key].Count(before.Serves), ready,
-                "does not finish its rollout")
-            {
-                Weakness = "change",
-                Reason = weakness.Reason,
-                Advice = weakness.Advice,
-            };
-        }
+        var samples = original.Workloads.Select(pods => pods.First())
+            .Where(pod => CopySnapshot.OwnerReferenceOf(pod) is { Kind: not "Node" });
+        foreach (var pod in samples) await cluster.CreateLikeAsync(pod, isDryRun: true, cancellationToken);
+        return [.. webhooks.All.Where(webhook => !webhook.Dependents.IsEmpty)];
     }
 }

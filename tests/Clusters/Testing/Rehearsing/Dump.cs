@@ -15,13 +15,14 @@ internal sealed class Dump
     private readonly List<string> _objects = [], _pods = [];
 
     /// <param name="firstLabels">More labels of n1, in YAML.</param>
-    public Dump(string firstLabels = "")
+    /// <param name="labels">More labels of all nodes, in YAML, each followed by a comma.</param>
+    public Dump(string firstLabels = "", string labels = "")
     {
         foreach (var n in Enumerable.Range(1, 3))
         {
             Add($$"""
                 {apiVersion: v1, kind: Node,
-                 metadata: {name: n{{n}}, labels: {kubernetes.io/hostname: n{{n}}, {{(n == 1 ? firstLabels : "")}} } },
+                 metadata: {name: n{{n}}, labels: {kubernetes.io/hostname: n{{n}}, {{labels}} {{(n == 1 ? firstLabels : "")}} } },
                  status: {allocatable: {cpu: "4", memory: 8Gi, pods: "110"}, conditions: [{type: Ready, status: "True"}] } }
                 """);
         }
@@ -31,11 +32,29 @@ internal sealed class Dump
 
     public List<string> Changes { get; } = [];
 
-    public List<string> Notes { get; } = [];
+    public bool? HasAutoscaler { get; set; }
+
+    /// <summary>For the pods that are added next: how long they took to start. If null, they have no timestamps.</summary>
+    public int? StartSeconds { get; set; }
+
+    /// <summary>The annotations of the pods that are added next, in YAML.</summary>
+    public string Annotations { get; set; } = "";
+
+    /// <summary>What the last rehearsal has said about the copy at rest.</summary>
+    public RehearsalMessage Start { get; private set; } = new();
 
     /// <summary>The spec of a pod without its braces.</summary>
     public static string Spec(string cpu = "100m", string more = Usual) =>
         $$"""{{more}} containers: [{name: main, image: app, resources: {requests: {cpu: "{{cpu}}"} } }]""";
+
+    /// <summary>The spec of a pod that uses the claim of <see cref="Disk"/>.</summary>
+    public static string WithDisk => "volumes: [{name: data, persistentVolumeClaim: {claimName: data} }], " + Spec();
+
+    /// <summary>A budget for the pods of one workload.</summary>
+    public static string Budget(string name, string rule) => $$"""
+        {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: {{name}}, namespace: shop},
+         spec: { {{rule}}, selector: {matchLabels: {app: {{name}} } } } }
+        """;
 
     public static string Json(string yaml) => YamlDocuments.Parse(yaml).Single().ToJsonString();
 
@@ -44,6 +63,27 @@ internal sealed class Dump
         _objects.Add(Json(yaml));
         return this;
     }
+
+    /// <summary>The claim <c>data</c>, with the volume <c>disk</c>.</summary>
+    public Dump Disk(string mode = "ReadWriteOnce", string source = """csi: {driver: disk.example.com, volumeHandle: "1"}""") => Add($$"""
+        {apiVersion: v1, kind: PersistentVolume, metadata: {name: disk}, status: {phase: Bound}, spec: {accessModes: [{{mode}}],
+         capacity: {storage: 1Gi}, {{source}}, claimRef: {namespace: shop, name: data, uid: claim} } }
+        """).Add($$"""
+        {apiVersion: v1, kind: PersistentVolumeClaim, status: {phase: Bound},
+         metadata: {name: data, namespace: shop, uid: claim, annotations: {pv.kubernetes.io/bind-completed: "yes"} },
+         spec: {accessModes: [{{mode}}], volumeName: disk, resources: {requests: {storage: 1Gi} } } }
+        """);
+
+    /// <summary>A webhook for all new pods, which the workload <c>policy</c> serves.</summary>
+    public Dump Webhook(string more = "", string service = "policy") => Add($$"""
+        {apiVersion: v1, kind: Service, metadata: {name: {{service}}, namespace: shop},
+         spec: {selector: {app: policy}, ports: [{port: 443}]} }
+        """).Add($$"""
+        {apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: policy},
+         webhooks: [{name: pods.example.com, {{more}} sideEffects: None, admissionReviewVersions: [v1],
+          clientConfig: {service: {namespace: shop, name: policy} },
+          rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]}]}
+        """);
 
     /// <summary>A ReplicaSet, StatefulSet or Job with a pod on each of the nodes.</summary>
     /// <param name="running">The spec of the pods, if it differs from the template.</param>
@@ -64,24 +104,41 @@ internal sealed class Dump
     public Dump Pod(string ownerKind, string owner, int index, string node, string spec, bool isReady = true)
     {
         var (version, finalizers) = ownerKind == "Job" ? ("batch/v1", "batch.kubernetes.io/job-tracking") : ("apps/v1", "");
+        var start = new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+        var times = StartSeconds is { } seconds ? $"lastTransitionTime: '{start.AddSeconds(seconds):s}Z'" : "";
         _pods.Add(Json($$"""
             {apiVersion: v1, kind: Pod, metadata: {name: {{owner}}-{{index}}, namespace: shop, labels: {app: {{owner}} },
-              finalizers: [{{finalizers}}],
+              finalizers: [{{finalizers}}], annotations: { {{Annotations}} },
               ownerReferences: [{apiVersion: {{version}}, kind: {{ownerKind}}, name: {{owner}}, uid: {{owner}}, controller: true}]},
-             spec: {nodeName: {{node}}, {{spec}} }, status: {phase: Running, conditions: [{type: Ready, status: "{{isReady}}"}]} }
+             spec: {nodeName: {{node}}, {{spec}} },
+             status: {phase: Running, startTime: '{{start:s}}Z', conditions: [{type: Ready, status: "{{isReady}}", {{times}} }]} }
             """));
         return this;
     }
 
     /// <summary>The verdicts by the names of the workloads, such as <c>web</c>.</summary>
-    public async Task<Dictionary<string, WorkloadVerdict>> RehearseAsync(string nodes, bool isDrain = false)
+    public Task<Dictionary<string, WorkloadVerdict>> RehearseAsync(string nodes, bool isDrain = false) =>
+        RehearseAsync([new("fault", nodes.Split(' '), isDrain)]);
+
+    /// <summary>Drains all nodes in turn, and returns the worst verdict of each workload.</summary>
+    public Task<Dictionary<string, WorkloadVerdict>> UpgradeAsync(bool surge = false) =>
+        RehearseAsync([.. "123".Select(n => new RehearsalFault($"draining n{n}", [$"n{n}"], IsDrain: true) { ReplacesNodes = surge })]);
+
+    /// <summary>One line for each workload, with its summary and its weakness.</summary>
+    public static List<string> Lines(Dictionary<string, WorkloadVerdict> verdicts) =>
+        [.. verdicts.Select(pair => $"{pair.Key}: {pair.Value.Summary} ({pair.Value.Weakness})").Order(StringComparer.Ordinal)];
+
+    private async Task<Dictionary<string, WorkloadVerdict>> RehearseAsync(List<RehearsalFault> faults)
     {
         using var folder = HostFolder.Create(Path.GetTempPath());
         await using var cluster = await CopyCluster.StartAsync([.. _objects, .. _pods], $"{folder.Path}/copy", new ClusterLog(), default);
         List<RehearsalMessage> messages = [];
-        var request = new RehearsalRequest([new("fault", nodes.Split(' '), isDrain)], Unread, 0, 0, KeepIn: null);
+        var request = new RehearsalRequest(faults, Unread, 0, 0, KeepIn: null) { HasAutoscaler = HasAutoscaler };
         await new Rehearsal(cluster, request, messages.Add).RunAsync(Changes.ConvertAll(Json), CancellationToken.None);
-        Notes.AddRange(messages[0].Notes!);
-        return messages[^1].Outcome!.Verdicts.ToDictionary(verdict => verdict.Workload.Split('/')[^1], StringComparer.Ordinal);
+        Start = messages[0];
+        return messages.TakeLast(faults.Count).SelectMany(message => message.Outcome!.Verdicts)
+            .OrderByDescending(verdict => verdict.Harm)
+            .DistinctBy(verdict => verdict.Workload)
+            .ToDictionary(verdict => verdict.Workload.Split('/')[^1], StringComparer.Ordinal);
     }
 }

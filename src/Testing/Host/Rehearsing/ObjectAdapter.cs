@@ -10,14 +10,22 @@ using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 namespace MiniKube.Testing.Host.Rehearsing;
 
 /// <summary>Hands single objects of another cluster to our scheduler and our simulated nodes.</summary>
-internal static class Takeover
+internal static class ObjectAdapter
 {
     public const string KeepRunning = SimulatorKeys.Prefix + "keep-running", NeverReady = SimulatorKeys.Prefix + "never-ready";
 
     /// <summary>The annotation of a pod that names its real scheduler.</summary>
     public const string Scheduler = Prefix + "scheduler";
 
-    private const string Prefix = "rehearsal.mk.dev/", DefaultScheduler = "default-scheduler";
+    /// <summary>The annotation of a pod that says how many seconds it took to become ready in the real cluster.</summary>
+    public const string StartSeconds = Prefix + "start-seconds";
+
+    /// <summary>The annotation of a pod that was made from an earlier template of its StatefulSet.</summary>
+    public const string Outdated = Prefix + "outdated";
+
+    public const string Prefix = "rehearsal.mk.dev/";
+
+    private const string DefaultScheduler = "default-scheduler";
 
     private static readonly string[] Pressures = [Taints.DiskPressure, Taints.MemoryPressure, Taints.PidPressure];
 
@@ -50,8 +58,27 @@ internal static class Takeover
         var (metadata, spec) = Adapt(pod.Metadata!, pod.Spec!);
         var annotations = With(metadata.Annotations, KeepRunning, "true");
         if (spec.NodeName is { Length: > 0 } && !pod.IsReady) annotations[NeverReady] = "true";
+        var scheduled = pod.Condition("PodScheduled")?.LastTransitionTime ?? pod.Status?.StartTime;
+        var startTime = pod.Condition("Ready")?.LastTransitionTime?.Value - scheduled?.Value;
+        if (pod.IsReady && startTime is { } time) annotations[StartSeconds] = FormattableString.Invariant($"{time.TotalSeconds:0}");
         return pod with { Metadata = metadata with { Annotations = annotations }, Spec = spec };
     }
+
+    /// <summary>A new pod that differs from this one only in its name and its node.</summary>
+    public static Pod Like(Pod pod) => new()
+    {
+        ApiVersion = "v1",
+        Kind = "Pod",
+        Metadata = new()
+        {
+            Namespace = pod.Namespace,
+            GenerateName = pod.Name[..Math.Min(pod.Name.Length, 50)] + "-",
+            Labels = pod.Labels,
+            Annotations = pod.Annotations,
+            OwnerReferences = pod.Metadata!.OwnerReferences,
+        },
+        Spec = pod.Spec! with { NodeName = null, Priority = null, PreemptionPolicy = null, ReadinessGates = null },
+    };
 
     public static PodTemplateSpec Template(PodTemplateSpec? template)
     {
@@ -62,11 +89,11 @@ internal static class Takeover
     public static StorageClass Class(StorageClass copied) =>
         copied.Provisioner == "kubernetes.io/no-provisioner" ? copied : copied with { Provisioner = VolumePlan.Provisioner };
 
-    /// <summary>The scheduler reads only the selector, and the addresses belong to another network.</summary>
+    /// <summary>Only the selector is needed, and the addresses belong to another network.</summary>
     public static Service Service(Service copied) => copied with
     {
         Metadata = copied.Metadata! with { Finalizers = null },
-        Spec = new() { Type = "ClusterIP", ClusterIP = "None", ClusterIPs = ["None"], Selector = copied.Spec!.Selector },
+        Spec = new() { Type = "ClusterIP", ClusterIP = "None", ClusterIPs = ["None"], Selector = copied.Spec?.Selector },
         Status = null,
     };
 
