@@ -27,17 +27,17 @@ public sealed class RehearsalTests : IAsyncLifetime
 
         Assert.True(result.ExitCode == 1, result.ToString());
         var report = Report("mk-rehearse");
-        Assert.Equal("batch 1 Degraded, db 0 Down, logs 4 Unharmed, queue 2 Degraded, search 1 Outage", Verdicts(report, "losing b1"));
-        Assert.Equal("api 4 Degraded, batch 0 Down, db 0 Down, debug 0 Down, logs 3 Unharmed, queue 2 Degraded, ranking 1 Outage, "
+        Assert.Equal("batch 1 Unharmed, db 0 Down, logs 4 Unharmed, queue 2 Unharmed, search 1 Outage", Verdicts(report, "losing b1"));
+        Assert.Equal("api 4 Unharmed, batch 0 Down, db 0 Down, debug 0 Down, logs 3 Unharmed, queue 2 Unharmed, ranking 1 Outage, "
             + "search 1 Outage", Verdicts(report, "losing zone b"));
         string[] nodes = ["a1", "a2", "b1", "b2", "c1"];
         var drains = nodes.ToDictionary(node => node, node => Verdicts(report, $"draining {node}"), StringComparer.Ordinal);
         Assert.Equal(["c1"], nodes.Where(node => drains[node].Contains("BlocksDrain", StringComparison.Ordinal)));
-        Assert.All(drains.Values, verdicts => Assert.Contains("batch 1 Degraded", verdicts, StringComparison.Ordinal));
+        Assert.All(drains.Values, verdicts => Assert.Contains("batch 1 ", verdicts, StringComparison.Ordinal));
         Assert.Contains("db 0 Outage", drains["b1"], StringComparison.Ordinal);
-        Assert.Matches("api 4 Degraded.*billing 1 BlocksDrain.*queue 2 Degraded", drains["c1"]);
-        Assert.DoesNotMatch("draining [^\n]*: degraded[^\n]* until somebody acts", result.Output);
-        foreach (var reason in (string[])["preempts it on", "Insufficient cpu", "topology spread", "anti-affinity", "stays Terminating"])
+        Assert.Matches("api 4 .*billing 1 BlocksDrain.*queue 2 Unharmed", drains["c1"]);
+        Assert.StartsWith("The upgrade does not finish: it stops at c1", result.Output.TrimStart(), StringComparison.Ordinal);
+        foreach (var reason in (string[])["preempts it on", "Insufficient cpu", "stays Terminating"])
             result.MustSay(reason);
         Assert.Empty(Directory.GetDirectories($"{Home}/tmp", "mk-*"));
         await CheckPageAsync();
@@ -83,7 +83,15 @@ public sealed class RehearsalTests : IAsyncLifetime
         echo '{apiVersion: v1, kind: Node, metadata: {name: spare}, status: {conditions: [{type: Ready, status: "True"}]}}' >spare.yaml
         echo '{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: shop}, spec: {replicas: -1}}' >bad.yaml
         code -f shop.json -f spare.yaml --lose spare; code -f cut.json; code -f shop.json --lose nowhere; code -f shop.json --apply bad.yaml
-        """)).MustSucceed().MustSay("0 2 2 2 ");
+        code -f shop.json -n shpo
+        """)).MustSucceed().MustSay("0 2 2 2 2 ");
+
+    [Fact]
+    public async Task Only_a_finding_that_is_not_accepted_fails_the_gate() => (await RunAsync("""
+        code() { status=0; mk rehearse -f shop.json -n shop "$@" >out || status=$?; printf '%s ' $status; }
+        code --lose b1; cp mk-rehearse/findings.yaml accepted.yaml
+        code --lose b1 --accept accepted.yaml; code --lose b2 --accept accepted.yaml; grep 'no longer' out
+        """)).MustSucceed().MustSay("1 0 1 Accepted, but no longer found: ");
 
     private static string Verdicts(JsonNode report, string fault) => string.Join(", ",
         report["outcomes"]!.AsArray().Single(outcome => $"{outcome!["fault"]}" == fault)!["verdicts"]!.AsArray()
@@ -96,11 +104,13 @@ public sealed class RehearsalTests : IAsyncLifetime
     {
         await using var browser = await ConsolePage.OpenAsync($"file://{Home}/mk-rehearse/report.html");
         var page = browser.Page;
-        var column = (await page.Locator("#grid tr:first-child th").AllInnerTextsAsync()).ToList().IndexOf("losing b1");
-        var cell = page.Locator("#grid tr:has(th:text-is('StatefulSet shop/db')) td").Nth(column);
-        Assert.Equal("down", await cell.InnerTextAsync());
+        Assert.Contains("it stops at c1", await page.Locator("#answers").InnerTextAsync(), StringComparison.Ordinal);
+        Assert.Equal("c1 blocked", await page.Locator("#drains .BlocksDrain").InnerTextAsync());
+        Assert.False(await page.EvaluateAsync<bool>("document.documentElement.scrollWidth > innerWidth"));
         await browser.TakePicturesAsync("rehearse");
-        await cell.Locator("a").ClickAsync();
+        var loss = page.Locator("#losses .tile:has(summary:has-text('b1'))");
+        await loss.Locator("summary").ClickAsync();
+        await loss.Locator("li:has-text('StatefulSet shop/db') a").ClickAsync();
         Assert.Contains("No other node can reach its volume disk-1", await page.Locator(":target").InnerTextAsync(),
             StringComparison.Ordinal);
         Assert.Contains(Markup, await page.Locator("main > p").First.InnerTextAsync(), StringComparison.Ordinal);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Commands.Simulated;
 using MiniKube.Cli.Mk.Exploring;
 using MiniKube.Cli.Mk.Parsing;
@@ -13,7 +14,7 @@ internal sealed class RehearseCommand(TimeProvider time)
 {
     private readonly Option<string[]> _dumps = new("--filename", "-f")
     {
-        Description = "read a dump instead of a live cluster: the output of kubectl get, or the folder of kubectl cluster-info dump",
+        Description = "read a dump instead of a live cluster: output of kubectl, a must-gather or a support bundle, also as an archive",
         HelpName = "FILE",
     };
     private readonly Option<string[]> _losses = new("--lose")
@@ -22,12 +23,27 @@ internal sealed class RehearseCommand(TimeProvider time)
         HelpName = "NODE|LABEL",
     };
     private readonly Option<bool> _drain = new("--drain") { Description = "try only the drain of all nodes in turn, and any --lose" };
+    private readonly Option<bool> _surge =
+        new("--surge") { Description = "upgrade as clouds do: add a new node, drain the old one, and remove it" };
+    private readonly Option<string?> _maxUnavailable =
+        new("--max-unavailable") { Description = "drain this many nodes at once, such as 2 or 25% (default 1)", HelpName = "NUMBER" };
+    private readonly Option<bool?> _autoscaler =
+        new("--autoscaler") { Description = "assume that an autoscaler adds nodes, or with =false that none does (default: detect)" };
+    private readonly Option<string[]> _namespaces =
+        new("--namespace", "-n") { Description = "report only the workloads of this namespace", HelpName = "NAME" };
+    private readonly Option<string?> _failOn = new("--fail-on")
+    {
+        Description = "exit with 1 from this harm on: AtRisk, NotJudged, Outage, Degraded, BlocksDrain, Down or never (default Outage)",
+        HelpName = "HARM",
+    };
+    private readonly Option<string?> _accept =
+        new("--accept") { Description = "do not fail for the known findings in this file", HelpName = "FILE" };
     private readonly Option<string[]> _changes =
         new("--apply") { Description = "change the copy with these manifests before the faults", HelpName = "FILE" };
     private readonly Option<string?> _save = new("--save") { Description = "save the copy in a file that -f reads", HelpName = "FILE" };
     private readonly Option<bool> _keep = new("--keep") { Description = "leave the copy running as a simulated cluster" };
     private readonly Option<string?> _output =
-        new("--output-dir") { Description = "where to write report.html and report.json (default mk-rehearse)", HelpName = "DIR" };
+        new("--output-dir") { Description = "where to write the reports (default mk-rehearse)", HelpName = "DIR" };
     private readonly Option<string?> _kubeconfig =
         new("--kubeconfig") { Description = "path to the kubeconfig file (default $KUBECONFIG or ~/.kube/config)", HelpName = "FILE" };
     private readonly Option<string?> _context =
@@ -37,12 +53,15 @@ internal sealed class RehearseCommand(TimeProvider time)
     {
         var own = new RehearseCommand(time);
         var command = new CommandWithFailureCode("rehearse", 2,
-            "Find what stays down in a copy of your cluster when a node or a zone fails")
+            "Try an upgrade, and the loss of each node and zone, on a copy of your cluster")
         {
             CleansUp = true,
         };
         Option[] options =
-            [own._dumps, own._losses, own._drain, own._changes, own._save, own._keep, own._output, own._kubeconfig, own._context];
+        [
+            own._dumps, own._losses, own._drain, own._surge, own._maxUnavailable, own._autoscaler, own._changes, own._namespaces,
+            own._failOn, own._accept, own._save, own._keep, own._output, own._kubeconfig, own._context,
+        ];
         foreach (var option in options) command.Options.Add(option);
         command.SetAction(own.RunAsync);
         return command.AllowsOneOf(own._dumps, own._kubeconfig).AllowsOneOf(own._dumps, own._context);
@@ -50,26 +69,54 @@ internal sealed class RehearseCommand(TimeProvider time)
 
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
+        // 1. Check the flags, and read the cluster.
         var files = new RehearsalFiles(result.GetValue(_output) ?? "mk-rehearse", result.GetValue(_save));
         files.Check();
+        var gate = RehearsalGate.Of(result.GetValue(_failOn), result.GetValue(_accept));
+        var style = new UpgradeStyle(result.GetValue(_surge), result.GetValue(_maxUnavailable));
         using var kept = result.GetValue(_keep) ? new KeptCopy(files.Cluster, time) : null;
         List<string> notes = [];
         var changes = result.GetValue(_changes) is [_, ..] manifests ? CopyReader.ReadChanges(manifests, notes) : [];
         var copy = await ReadAsync(result, cancellationToken);
-        var faults = FaultPlan.For(copy, result.GetValue(_losses) ?? [], result.GetValue(_drain), notes);
+        var namespaces = Namespaces(result, copy, changes);
+        var faults = FaultPlan.For(copy, result.GetValue(_losses) ?? [], result.GetValue(_drain), notes, style);
         files.CreateFolder();
         files.Save(copy);
 
-        var request = new RehearsalRequest(faults, [.. copy.Unread], copy.Objects.Count(), changes.Count, kept?.Seed);
+        // 2. Try the faults.
+        var request = new RehearsalRequest(faults, [.. copy.Unread], copy.Objects.Count(), changes.Count, kept?.Seed)
+        {
+            HasAutoscaler = result.GetValue(_autoscaler),
+        };
         var messages = RehearsalHost.RunAsync(request, copy.Objects.Concat(changes.Select(change => change.ToJsonString())),
             cancellationToken);
-        var report = await FollowAsync(messages, new RehearsalReport(copy.Source, [], [], [.. copy.Notes(), .. notes]), copy, faults.Count);
+        var (start, outcomes) = await FollowAsync(messages, copy, faults.Count);
 
-        await Console.Out.WriteLineAsync($"\n{report.Text()}");
-        files.Write(report);
-        await Console.Out.WriteLineAsync($"Reports: {files.Page} and {files.Json}");
+        // 3. Report.
+        var canGrow = style.Surge || request.HasAutoscaler == true || changes.Count > 0;
+        var report = new RehearsalReport(copy.Source, start.Workloads ?? [], outcomes, [.. copy.Notes(), .. notes, .. start.Notes ?? []])
+        {
+            Unready = start.Unready ?? [],
+            Gate = gate,
+            UnusedEntries = gate.Unused(outcomes),
+            HasOneNode = copy.Nodes.Count == 1 && !canGrow,
+            LacksBudgets = copy.Unread.Contains("PodDisruptionBudget"),
+        }.NarrowedTo(namespaces);
+        await Console.Out.WriteLineAsync($"\n{new RehearsalText(report).Text()}");
+        await Console.Out.WriteLineAsync($"Reports: {RehearsalText.Listed(files.Write(report, result.GetValue(_accept)))}");
         if (kept is not null) await kept.StartAsync(cancellationToken);
-        return report.Findings.Count > 0 ? 1 : 0;
+        return report.Fails ? 1 : 0;
+    }
+
+    /// <summary>A misspelled namespace would make any rehearsal pass.</summary>
+    private List<string> Namespaces(ParseResult result, ClusterCopy copy, List<JsonObject> changes)
+    {
+        var named = CommaLists.Split(result.GetValue(_namespaces)).Distinct(StringComparer.Ordinal).ToList();
+        var known = copy.Placements.Keys.Select(pod => pod.Split('/')[0])
+            .Concat(changes.Select(change => $"{change["metadata"]?["namespace"]}"));
+        return named.Except(known, StringComparer.Ordinal).FirstOrDefault() is { } unknown
+            ? throw new CommandException($"--namespace: {copy.Source} has no pod in the namespace \"{unknown}\"")
+            : named;
     }
 
     private async Task<ClusterCopy> ReadAsync(ParseResult result, CancellationToken cancellationToken)
@@ -81,18 +128,20 @@ internal sealed class RehearseCommand(TimeProvider time)
         return await CopyReader.ListAsync(session, cancellationToken);
     }
 
-    private async Task<RehearsalReport> FollowAsync(IAsyncEnumerable<RehearsalMessage> messages, RehearsalReport report, ClusterCopy copy,
-        int total)
+    /// <returns>The message about the copy at rest, and the outcomes.</returns>
+    private async Task<(RehearsalMessage Start, List<FaultOutcome> Outcomes)> FollowAsync(IAsyncEnumerable<RehearsalMessage> messages,
+        ClusterCopy copy, int total)
     {
         using var progress = ProgressPrinter.OfStandardError(time);
         progress.Line(
             $"Copied {Report.Count(copy.Nodes.Count, "node")} and {Report.Count(copy.Placements.Count, "pod")} from {copy.Source}");
+        var start = new RehearsalMessage();
         List<FaultOutcome> outcomes = [];
         await foreach (var message in messages)
         {
             if (message.Outcome is not { } outcome)
             {
-                report = report with { Workloads = message.Workloads ?? [], Notes = [.. report.Notes, .. message.Notes ?? []] };
+                start = message;
                 progress.Step(0, total, $"Trying {Report.Count(total, "fault")}", isWorthKeeping: true);
                 continue;
             }
@@ -104,6 +153,6 @@ internal sealed class RehearseCommand(TimeProvider time)
                 isWorthKeeping: false);
         }
 
-        return report with { Outcomes = outcomes };
+        return (start, outcomes);
     }
 }

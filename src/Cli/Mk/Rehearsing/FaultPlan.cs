@@ -1,3 +1,4 @@
+using System.Globalization;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Selectors;
@@ -6,6 +7,26 @@ using MiniKube.Machinery.Cluster.Simulated;
 using static System.FormattableString;
 
 namespace MiniKube.Cli.Mk.Rehearsing;
+
+/// <summary>How the nodes are upgraded.</summary>
+/// <param name="Surge">Whether each node is replaced by a new one.</param>
+/// <param name="MaxUnavailable">How many nodes are drained at once: a number or a percentage.</param>
+internal sealed record UpgradeStyle(bool Surge = false, string? MaxUnavailable = null)
+{
+    public bool IsChosen => Surge || MaxUnavailable is not null;
+
+    /// <summary>A percentage is rounded down, as clouds do, but to at least one node.</summary>
+    /// <exception cref="CommandException">The value is neither a positive number nor a percentage.</exception>
+    public int NodesAtOnce(int nodes)
+    {
+        if (MaxUnavailable is not { } text) return 1;
+        var isPercentage = text.EndsWith('%');
+        var isNumber = int.TryParse(isPercentage ? text[..^1] : text, NumberStyles.None, CultureInfo.InvariantCulture, out var number);
+        if (!isNumber || number == 0 || (isPercentage && number > 100))
+            throw new CommandException($"--max-unavailable: \"{text}\" must be a number of nodes, such as 2, or a percentage, such as 25%");
+        return isPercentage ? Math.Max(1, nodes * number / 100) : number;
+    }
+}
 
 /// <summary>Chooses the faults of a rehearsal. Pure.</summary>
 internal static class FaultPlan
@@ -16,22 +37,42 @@ internal static class FaultPlan
     /// <param name="losses">Each is a node or a label selector. If no fault is asked for, all are tried.</param>
     /// <param name="notes">Is told about a sample.</param>
     /// <exception cref="CommandException">A loss names no node.</exception>
-    public static List<RehearsalFault> For(ClusterCopy copy, IReadOnlyList<string> losses, bool drains, List<string> notes)
+    public static List<RehearsalFault> For(ClusterCopy copy, IReadOnlyList<string> losses, bool drains, List<string> notes,
+        UpgradeStyle? style = null)
     {
+        style ??= new();
         var ready = copy.Nodes.Where(node => node.IsReady).OrderBy(node => node.Name, StringComparer.Ordinal).ToList();
         if (ready.Count == 0) throw new CommandException($"{copy.Source} has no node that is Ready");
         var isAll = losses.Count == 0 && !drains;
         var zones = ready.Where(node => ZoneOf(node).Length > 0).GroupBy(ZoneOf, StringComparer.Ordinal)
             .OrderBy(z => z.Key, StringComparer.Ordinal);
-        var sample = isAll || drains ? Sample(ready, copy, notes) : [];
+        var sample = isAll || drains || style.IsChosen ? Sample(ready, copy, notes) : [];
+        var notReady = copy.Nodes.Where(node => !node.IsReady).Select(node => node.Name).Order(StringComparer.Ordinal).ToList();
+        if (notReady.Count > 0) notes.Add($"NotReady already, and neither lost nor drained: {RehearsalText.Listed(notReady)}.");
         if (isAll && zones.Count() < 2) notes.Add($"No zone is lost, because the label {WellKnownLabels.Zone} shows fewer than two.");
         return
         [
             .. losses.Distinct(StringComparer.Ordinal).Select(loss => Named(loss, copy)),
             .. isAll ? sample.Select(node => Loss(node.Name, [node])) : [],
             .. isAll && zones.Count() > 1 ? zones.Select(zone => Loss($"zone {zone.Key}", zone)) : [],
-            .. sample.Select(node => new RehearsalFault($"draining {node.Name}", [node.Name], IsDrain: true)),
+            .. Drains(sample, style),
         ];
+    }
+
+    /// <summary>In the order of their names. The nodes of the control plane are always drained in place, and one at a time.</summary>
+    private static IEnumerable<RehearsalFault> Drains(List<Node> nodes, UpgradeStyle style)
+    {
+        var isControlPlane = nodes.ToLookup(node => ControlPlaneRoles.HasApiServer(node) || ControlPlaneRoles.HasEtcd(node));
+        var batches = isControlPlane[false].Chunk(style.NodesAtOnce(isControlPlane[false].Count()));
+        var drains = isControlPlane[true].Select(node => Drain([node], replaces: false))
+            .Concat(batches.Select(batch => Drain(batch, style.Surge)));
+        return drains.OrderBy(drain => drain.Nodes[0], StringComparer.Ordinal);
+    }
+
+    private static RehearsalFault Drain(Node[] nodes, bool replaces)
+    {
+        string[] names = [.. nodes.Select(node => node.Name)];
+        return new($"draining {string.Join('+', names)}", names, IsDrain: true) { ReplacesNodes = replaces };
     }
 
     private static string ZoneOf(Node node) => node.Labels.GetValueOrDefault(WellKnownLabels.Zone, "");

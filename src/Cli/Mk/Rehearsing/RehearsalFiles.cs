@@ -13,6 +13,9 @@ internal sealed class RehearsalFiles(string folder, string? savedCopy)
 
     public string Json => Path.Combine(folder, "report.json");
 
+    /// <summary>All findings, in the form of a file of accepted findings.</summary>
+    public string Findings => Path.Combine(folder, "findings.yaml");
+
     /// <summary>The state folder of <c>--keep</c>.</summary>
     public string Cluster => Path.GetFullPath(Path.Combine(folder, "cluster"));
 
@@ -59,11 +62,27 @@ internal sealed class RehearsalFiles(string folder, string? savedCopy)
         }
     }
 
-    public void Write(RehearsalReport report)
+    /// <param name="accepted">The user's file of accepted findings. It is never replaced, even if it is <see cref="Findings"/>.</param>
+    /// <returns>The files that were written.</returns>
+    public List<string> Write(RehearsalReport report, string? accepted = null)
     {
         File.WriteAllText(Page, new RehearsalPage(report).Text());
         File.WriteAllText(Json, JsonSerializer.Serialize(report, RehearsalReportJson.Default.RehearsalReport) + "\n");
+
+        var isUsers = Path.Exists(Findings) && !Begins(Findings, RehearsalGate.Mark);
+        var isInUse = accepted is not null && FinalPath(accepted) == FinalPath(Findings);
+        if (isUsers || isInUse || IsEdited(Findings)) return [Page, Json];
+        File.WriteAllText(Findings, RehearsalGate.Text(report.Findings.Union(report.All.Where(report.Gate.Fails))));
+        return [Page, Json, Findings];
     }
+
+    private static string FinalPath(string file) =>
+        (File.Exists(file) ? File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName : null) ?? Path.GetFullPath(file);
+
+    /// <summary>Whether somebody has added a note or a comment to the entries.</summary>
+    private static bool IsEdited(string findings) => File.Exists(findings) && File.ReadLines(findings)
+        .SkipWhile(line => line.StartsWith('#'))
+        .Any(line => line.Contains('#', StringComparison.Ordinal) || line.Contains("note:", StringComparison.Ordinal));
 
     private static bool Begins(string file, string mark)
     {

@@ -152,7 +152,7 @@ public sealed class RehearsalInputTests : IDisposable
         var report = new RehearsalReport(Name, [Name], [new(Name, [verdict]), new("second", [worse])], [Name]);
 
         Assert.Equal(worse, Assert.Single(report.Findings).Worst);
-        Assert.DoesNotMatch("\e|\nforged", report.Text());
+        Assert.DoesNotMatch("\e|\nforged", new RehearsalText(report).Text());
         Assert.DoesNotContain("<img", new RehearsalPage(report).Text(), StringComparison.Ordinal);
     }
 
