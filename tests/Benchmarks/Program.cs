@@ -38,7 +38,7 @@ static int Usage()
     Console.Error.WriteLine("       mk-bench controller-manager [--nodes 5000] [--pods 100000] [--changes 2] [--program PATH]");
     Console.Error.WriteLine(
         "       mk-bench cluster [--only start,idle,apply,failover,kubelet,pods,scale,services,machines] [--rounds 10] [--idle-seconds 60] [--state /var/lib/mk-bench] [--mk PATH-OF-mk] [--package PATH-OF-deb]");
-    Console.Error.WriteLine("       mk-bench testing [--only first,further,search,explore,up,get,large] [--peer PATH] (see its --help)");
+    Console.Error.WriteLine("       mk-bench testing [--only first,further,search,explore,rehearse,up,get,large] [--peer PATH] (see its --help)");
     Console.Error.WriteLine("       mk-bench scale [--nodes 5000] [--rate 200] [--grow 500]; --help lists all its options");
     Console.Error.WriteLine("       mk-bench cel");
     Console.Error.WriteLine("       mk-bench chart --ratios FILE,... [--title TEXT]");

@@ -10,24 +10,48 @@ internal static class RehearsalMeasurement
 {
     private const int Nodes = 100, PodsPerNode = 30, Replicas = 5, Losses = 10;
 
-    public static async Task RunAsync(string mk, string folder)
+    public static async Task RunAsync(string mk, TestingBenchmarkOptions options, string folder)
     {
-        var (seconds, _, megabytes) = await RehearseAsync(mk, folder, Nodes, []);
+        if (options.Dump.Length > 0)
+        {
+            var real = await RehearseAsync(mk, folder, options.Dump, []);
+            Console.WriteLine(Invariant($"a whole rehearsal of {options.Dump}: {real.Seconds:0.0} s"));
+            await CompareAsync(options.Earlier, folder, options.Dump, real.Seconds);
+        }
+
+        var dump = await GenerateAsync(folder, Nodes);
+        var (seconds, _, megabytes) = await RehearseAsync(mk, folder, dump, []);
         Console.WriteLine(new Finding(Invariant($"a whole rehearsal of {Nodes} nodes and {Nodes * PodsPerNode} pods"), seconds, 120, "s"));
         Console.WriteLine(new Finding("its peak memory", megabytes, 1024, "MB"));
+        await CompareAsync(options.Earlier, folder, dump, seconds);
+
         string[] losses = [.. Enumerable.Range(0, Losses).Select(n => Invariant($"--lose=node-{n}"))];
-        var (small, large) = (await RehearseAsync(mk, folder, Nodes, losses), await RehearseAsync(mk, folder, 10 * Nodes, losses));
+        var small = await RehearseAsync(mk, folder, dump, losses);
+        var large = await RehearseAsync(mk, folder, await GenerateAsync(folder, 10 * Nodes), losses);
         Console.WriteLine(new Finding("one fault at ten times the size", large.Trying / small.Trying, 10, "times",
             Invariant($"{small.Trying / Losses:0.00} s and {large.Trying / Losses:0.00} s; ")
             + Invariant($"the larger copy loads in {large.Seconds - large.Trying:0} s and takes {large.Megabytes} MB")));
     }
 
-    /// <returns>The seconds in all, and from when the copy is at rest.</returns>
-    private static async Task<(double Seconds, double Trying, long Megabytes)> RehearseAsync(string mk, string folder, int nodes,
-        string[] flags)
+    private static async Task CompareAsync(string earlier, string folder, string dump, double seconds)
+    {
+        if (earlier.Length == 0) return;
+        var before = (await RehearseAsync(earlier, folder, dump, [])).Seconds;
+        Console.WriteLine(new Finding("its time beside the earlier release", seconds / before, 0.5, "times",
+            Invariant($"that takes {before:0.0} s")));
+    }
+
+    private static async Task<string> GenerateAsync(string folder, int nodes)
     {
         var dump = Path.Combine(folder, "dump.json");
         await File.WriteAllLinesAsync(dump, Objects(nodes), Scratch.Interrupted);
+        return dump;
+    }
+
+    /// <returns>The seconds in all, and from when the copy is at rest.</returns>
+    private static async Task<(double Seconds, double Trying, long Megabytes)> RehearseAsync(string mk, string folder, string dump,
+        string[] flags)
+    {
         var (clock, loaded, peak, last) = (Stopwatch.StartNew(), TimeSpan.Zero, 0L, "");
         string[] arguments = ["rehearse", "-f", dump, "--output-dir", $"{folder}/rehearsal", .. flags];
         using var rehearsal = Scratch.Start(new ProcessStartInfo(mk, arguments)
@@ -44,7 +68,7 @@ internal static class RehearsalMeasurement
         }
 
         await rehearsal.WaitForExitAsync(Scratch.Interrupted);
-        if (rehearsal.ExitCode > 1 || (await output).Contains("without a fault", StringComparison.Ordinal))
+        if (rehearsal.ExitCode > 1 || (await output).Contains("even without a fault", StringComparison.Ordinal))
             throw new IOException($"mk rehearse has failed: {last}\n{await output}");
         return (clock.Elapsed.TotalSeconds, (clock.Elapsed - loaded).TotalSeconds, peak >> 20);
     }

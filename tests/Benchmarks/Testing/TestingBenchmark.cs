@@ -34,7 +34,7 @@ internal static class TestingBenchmark
             if (options.Parts.Contains("further")) await FurtherAsync(host).WaitAsync(Scratch.Interrupted);
             if (options.Parts.Contains("search")) await SearchAsync(host).WaitAsync(Scratch.Interrupted);
             if (options.Parts.Contains("explore")) await new ExploreMeasurement().RunAsync(mk, options.Explore, folder);
-            if (options.Parts.Contains("rehearse")) await RehearsalMeasurement.RunAsync(mk, folder);
+            if (options.Parts.Contains("rehearse")) await RehearsalMeasurement.RunAsync(mk, options, folder);
             var commands = new CommandMeasurement(mk, options.Rounds, Path.Combine(folder, "small"));
             if (options.Parts.Contains("up")) await commands.UpAsync(peer);
             if (options.Parts.Contains("get")) await commands.GetAsync(options.Kubectl);

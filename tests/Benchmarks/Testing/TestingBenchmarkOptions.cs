@@ -31,6 +31,12 @@ internal sealed record TestingBenchmarkOptions : IBenchmarkOptions
     [Flag("kubectl", "The path of a kubectl to compare the part get with.")]
     public string Kubectl { get; init; } = "";
 
+    [Flag("earlier", "The path of the mk of an earlier release, to compare the part rehearse with.")]
+    public string Earlier { get; init; } = "";
+
+    [Flag("dump", "A dump that the part rehearse measures too, such as a saved copy of a real cluster.")]
+    public string Dump { get; init; } = "";
+
     [Flag("bundle", ProgramForm.BundleHelp)]
     public string Bundle { get; init; } = ProgramForm.DefaultBundle;
 
