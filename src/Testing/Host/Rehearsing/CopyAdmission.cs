@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -30,7 +31,7 @@ internal sealed record Refusal(string Workload, string Namespace, OwnerReference
 /// <summary>The admission of the copy's API server. It treats a new pod as the real cluster would, and remembers who refuses it.</summary>
 internal sealed class CopyAdmission : IAdmissionGate
 {
-    private readonly IObjectReader _objects;
+    private readonly CacheReader _objects;
     private readonly AdmissionGate _plugins;
     private readonly AdmissionGate _quota;
 

@@ -29,7 +29,7 @@ internal sealed record Webhook(string Name, Service Service)
 /// server's own rules decide which pods a webhook sees.</summary>
 internal sealed class StandInWebhooks(ServerParts server)
 {
-    private IReadOnlyList<(Webhook Webhook, AdmissionWebhook Rules)> _webhooks = [];
+    private List<(Webhook Webhook, AdmissionWebhook Rules)> _webhooks = [];
     private readonly List<AdmissionWebhook> _withoutService = [];
 
     public IReadOnlyList<Webhook> All => [.. _webhooks.Select(entry => entry.Webhook)];

@@ -15,7 +15,11 @@ public abstract class DumpSamples : IDisposable
 
     protected string Folder { get; } = Directory.CreateTempSubdirectory("mk-dump-").FullName;
 
-    public void Dispose() => Directory.Delete(Folder, recursive: true);
+    public void Dispose()
+    {
+        Directory.Delete(Folder, recursive: true);
+        GC.SuppressFinalize(this);
+    }
 
     protected static string Pod(string name) =>
         $$"""{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "{{name}}", "namespace": "shop"}, "spec": {"nodeName": "n0"} }""";

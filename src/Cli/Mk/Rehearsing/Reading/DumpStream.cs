@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace MiniKube.Cli.Mk.Rehearsing.Reading;
 
 /// <summary>Reads another stream forward, and shows its beginning in advance. It does not own that stream.</summary>
@@ -6,6 +8,7 @@ internal class DumpStream : Stream
     private const int HeadBytes = 4096;
     private const int MaxReadBytes = 16 << 20;
 
+    [SuppressMessage("Usage", "CA2213", Justification = "The caller owns it, and an archive goes on reading after this entry.")]
     private readonly Stream _inner;
     private readonly Action<long>? _count;
     private readonly ReadOnlyMemory<byte> _head;
