@@ -24,6 +24,9 @@ internal static class FactsReader
     public static async Task<Facts> ReadAsync(LocalCluster cluster, TimeProvider time, CancellationToken cancellationToken)
     {
         var machine = LocalMachine.InspectAsync(cluster, cancellationToken);
+
+        // The routes are read before the pods, so that a pod that ends meanwhile still has its route.
+        var routes = MachineReader.HostRoutes();
         var facts = await ObserveAsync(cluster, TimeSpan.Zero, isBrief: false, time, cancellationToken);
         var podNetwork = TestPodNetworkAsync(cluster, facts.Machines, time, cancellationToken);
         var canTry = facts.Kind.CanTry(facts);
@@ -41,7 +44,7 @@ internal static class FactsReader
             UploadFailure = seesBackups ? ReadUploadFailure(cluster.Paths.Backups) : null,
             Folders = facts.Kind.ReadVolumeFolders(cluster, facts),
             AreBackupsHidden = !seesBackups,
-            Machine = facts.Machine with { Problems = await machine },
+            Machine = facts.Machine with { Problems = await machine, HostRoutes = routes },
         };
     }
 

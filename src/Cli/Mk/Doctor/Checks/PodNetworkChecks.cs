@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
@@ -6,6 +8,9 @@ namespace MiniKube.Cli.Mk.Doctor.Checks;
 internal static class PodNetworkChecks
 {
     private const int VxlanPort = 8472;
+
+    /// <summary>A younger pod may have got its route after the routes were read.</summary>
+    private static readonly TimeSpan NewPod = TimeSpan.FromSeconds(30);
 
     /// <summary>The two directions between machines are one finding if they fail in the same way.</summary>
     public static IEnumerable<Finding> CarriesPackets(Facts facts) =>
@@ -18,6 +23,23 @@ internal static class PodNetworkChecks
            group path by (Pair(path), path.CarriesSmall, path.Route) into same
            select Explain(same.First(), bothWays: same.Count() > 1),
     ];
+
+    /// <summary>A pod without a probe stays Ready when another program takes down its link, which also removes its route.</summary>
+    public static IEnumerable<Finding> PodsHaveRoutes(Facts facts)
+    {
+        if (facts.Spec.Machine is not { } machine || facts.Objects is not { } api) return [];
+        var hasRoute = api.Pods
+            .Where(pod => pod.Spec?.NodeName == machine.Name && pod.Spec.HostNetwork != true)
+            .Where(pod => pod is { IsReady: true, IsBeingDeleted: false } && pod.Status?.PodIP?.Contains('.') == true)
+            .Where(pod => facts.Now - pod.Condition("Ready")?.LastTransitionTime?.Value > NewPod)
+            .ToLookup(pod => facts.Machine.HostRoutes.Contains(pod.Status!.PodIP!));
+
+        // Another CNI plugin may not give each pod a route.
+        if (!hasRoute[true].Any()) return [];
+        return hasRoute[false].Select(pod => new Finding(Severity.Error, $"the pod {pod.Key} is cut off from the network",
+            $"{machine.Name} has no route to {pod.Status!.PodIP}. Another program may have taken down the pod's link.",
+            $"kubectl delete pod -n {pod.Namespace} {pod.Name}"));
+    }
 
     private static string Pair(PodPath path) => string.Join(' ', new[] { path.From.Name, path.To.Name }.Order(StringComparer.Ordinal));
 

@@ -26,6 +26,7 @@ internal static class ServiceChecks
            select new Finding(Severity.Warning, $"{result.Node} has no route to cluster IPs",
                $"Its own programs, and pods with hostNetwork, cannot reach Services in {facts.Spec.ServiceCidr}.",
                $"{facts.On(result.Node)}mk up, or add a default route"),
+        .. PodNetworkChecks.PodsHaveRoutes(facts),
     ];
 
     public static IEnumerable<Finding> NamesResolve(Facts facts) =>
