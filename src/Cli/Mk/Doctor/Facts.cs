@@ -114,7 +114,7 @@ public sealed record MachineFacts
 
     internal Standing Standing { get; init; }
 
-    /// <summary>The IPv4 addresses that have a route of their own, as each pod of this machine does.</summary>
+    /// <summary>The IPv4 addresses that have a working route of their own, as each pod of this machine does.</summary>
     internal IReadOnlySet<string> HostRoutes { get; init; } = new HashSet<string>();
 
     /// <summary>What has happened to the machine's packages since the cluster was started.</summary>

@@ -24,7 +24,7 @@ internal static class PodNetworkChecks
            select Explain(same.First(), bothWays: same.Count() > 1),
     ];
 
-    /// <summary>A pod without a probe stays Ready when another program takes down its link, which also removes its route.</summary>
+    /// <summary>A pod without a probe stays Ready when another program takes down its link, or removes its route.</summary>
     public static IEnumerable<Finding> PodsHaveRoutes(Facts facts)
     {
         if (facts.Spec.Machine is not { } machine || facts.Objects is not { } api) return [];
@@ -37,7 +37,7 @@ internal static class PodNetworkChecks
         // Another CNI plugin may not give each pod a route.
         if (!hasRoute[true].Any()) return [];
         return hasRoute[false].Select(pod => new Finding(Severity.Error, $"the pod {pod.Key} is cut off from the network",
-            $"{machine.Name} has no route to {pod.Status!.PodIP}. Another program may have taken down the pod's link.",
+            $"{machine.Name} has no working route to {pod.Status!.PodIP}. Another program may have taken down the pod's link.",
             $"kubectl delete pod -n {pod.Namespace} {pod.Name}"));
     }
 
