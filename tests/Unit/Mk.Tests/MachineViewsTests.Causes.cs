@@ -42,7 +42,7 @@ public sealed partial class MachineViewsTests
         var facts = Of(M1);
         facts = facts with
         {
-            Machine = new MachineFacts { HostRoutes = routes.Split(' ').ToHashSet() },
+            Machine = new MachineFacts { Node = "m1", HostRoutes = routes.Split(' ').ToHashSet() },
             Api = new ApiFacts { Pods = [ReadyPod("10.244.0.2", 5), ReadyPod("10.244.0.3", minutes)] },
         };
 
@@ -51,7 +51,7 @@ public sealed partial class MachineViewsTests
         Pod ReadyPod(string address, int age) => new()
         {
             Metadata = new() { Name = address, Namespace = "default" },
-            Spec = new() { NodeName = facts.Spec.Machine!.Name, Containers = [] },
+            Spec = new() { NodeName = "m1", Containers = [] },
             Status = new()
             {
                 PodIP = address,

@@ -114,6 +114,9 @@ public sealed record MachineFacts
 
     internal Standing Standing { get; init; }
 
+    /// <summary>The node whose pods are in this machine's own network; null if there is none.</summary>
+    internal string? Node { get; init; }
+
     /// <summary>The IPv4 addresses that have a working route of their own, as each pod of this machine does.</summary>
     internal IReadOnlySet<string> HostRoutes { get; init; } = new HashSet<string>();
 

@@ -20,7 +20,8 @@ internal sealed class MachineDoctor : LocalDoctor
         CancellationToken cancellationToken) => await new MembershipReader(cluster, time).SurveyAsync(sample, cancellationToken);
 
     /// <summary>The units of systemd set their own limit of open files.</summary>
-    public override MachineFacts ReadMachine(ClusterSpec spec) => MachineReader.Read(includesOpenFiles: !spec.RequireMachine().HasSystemd);
+    public override MachineFacts ReadMachine(ClusterSpec spec) =>
+        MachineReader.Read(includesOpenFiles: !spec.RequireMachine().HasSystemd) with { Node = spec.RequireMachine().Name };
 
     public override FolderFacts? ReadVolumeFolders(LocalCluster cluster, Facts facts)
     {

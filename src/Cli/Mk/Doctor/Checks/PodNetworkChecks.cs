@@ -27,9 +27,9 @@ internal static class PodNetworkChecks
     /// <summary>A pod without a probe stays Ready when another program takes down its link, or removes its route.</summary>
     public static IEnumerable<Finding> PodsHaveRoutes(Facts facts)
     {
-        if (facts.Spec.Machine is not { } machine || facts.Objects is not { } api) return [];
+        if (facts.Machine.Node is not { } node || facts.Objects is not { } api) return [];
         var hasRoute = api.Pods
-            .Where(pod => pod.Spec?.NodeName == machine.Name && pod.Spec.HostNetwork != true)
+            .Where(pod => pod.Spec?.NodeName == node && pod.Spec.HostNetwork != true)
             .Where(pod => pod is { IsReady: true, IsBeingDeleted: false } && pod.Status?.PodIP?.Contains('.') == true)
             .Where(pod => facts.Now - pod.Condition("Ready")?.LastTransitionTime?.Value > NewPod)
             .ToLookup(pod => facts.Machine.HostRoutes.Contains(pod.Status!.PodIP!));
@@ -37,7 +37,7 @@ internal static class PodNetworkChecks
         // Another CNI plugin may not give each pod a route.
         if (!hasRoute[true].Any()) return [];
         return hasRoute[false].Select(pod => new Finding(Severity.Error, $"the pod {pod.Key} is cut off from the network",
-            $"{machine.Name} has no working route to {pod.Status!.PodIP}. Another program may have taken down the pod's link.",
+            $"{node} has no working route to {pod.Status!.PodIP}. Another program may have taken down the pod's link.",
             $"kubectl delete pod -n {pod.Namespace} {pod.Name}"));
     }
 
