@@ -57,6 +57,9 @@ internal sealed class TestingApi(ServerParts server, TestingJson json)
         if (!_routes.TryGetValue((http.Request.Method, segments[0]), out var handler))
             throw _routes.Keys.Any(key => key.Route == segments[0]) ? ApiErrors.MethodNotAllowed() : ApiErrors.PathNotFound();
         if (http.Request.Query.ContainsKey("dryRun")) throw ApiErrors.BadRequest($"dryRun is not supported below {Prefix}");
+
+        // A wait below this prefix has a timeout of its own, and explains it. The server's deadline would end the wait without a reason.
+        http.RequestAborted = RequestDeadline.Disconnected(http);
         var result = await handler(exchange, segments.ElementAtOrDefault(1) ?? "");
         if (!http.Response.HasStarted) await json.WriteAsync(http, result);
     }

@@ -20,6 +20,8 @@ namespace MiniKube.Testing.Host.Clusters;
 [JsonSerializable(typeof(FaultSpec))]
 [JsonSerializable(typeof(ItemList<FaultReport>))]
 [JsonSerializable(typeof(WriteList))]
+[JsonSerializable(typeof(ItemList<JournalEntry>))]
+[JsonSerializable(typeof(ItemList<int>))]
 [JsonSerializable(typeof(ItemList<ResourceReads>))]
 [JsonSerializable(typeof(ManifestRequest))]
 [JsonSerializable(typeof(ItemList<ManifestObject>))]

@@ -16,6 +16,12 @@ internal sealed record JournaledWrite(Func<Task<JournalEntry>> RecordAsync);
 /// number of writes before it depends on timing.</summary>
 internal sealed record WriteContent(Lazy<string?> Digest)
 {
+    /// <summary>Like the digest, but it also covers addresses, ports and certificates.</summary>
+    public required Func<string?> ExactDigest { get; init; }
+
+    /// <summary>Whether the write succeeds only if the object still has a certain resource version.</summary>
+    public required Func<bool> IsConditional { get; init; }
+
     /// <summary>The body must have been read.</summary>
     public static string? Of(Exchange exchange) => exchange.Http.Features.Get<WriteContent>()?.Digest.Value;
 }
@@ -82,7 +88,7 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
         {
             await next(exchange);
         }
-        catch (StatusException e) when (e.Code == 403)
+        catch (StatusException e) when (e.Code == 403 || (e.Code == 503 && exchange.Http.Features.Get<WriteContent>() is not null))
         {
             journal.Add(Refused(EntryOf(exchange, verb), e));
             throw;
@@ -127,7 +133,13 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
             }
 
             var hasVersion = entry.Verb is "patch" or "delete" && exchange.Body.AsSpan().IndexOf("resourceVersion"u8) >= 0;
-            entry = entry with { Conditional = hasVersion || entry.Verb == "update", Content = WriteContent.Of(exchange) };
+            var content = exchange.Http.Features.Get<WriteContent>();
+            entry = entry with
+            {
+                Conditional = content?.IsConditional() ?? (hasVersion || entry.Verb == "update"),
+                Content = content?.Digest.Value,
+                ExactContent = content?.ExactDigest(),
+            };
             if (entry.Code < 300 && !context.DryRun) return await RecordChangeAsync(entry, context, before);
         }
 
@@ -178,7 +190,7 @@ internal sealed class JournalStage(RequestJournal journal, StorageParts storage)
         return revisions;
     }
 
-    private static JournalEntry EntryOf(Exchange e, string verb) => new(e.User.Name, Cut(e.Http.Request.Headers.UserAgent.ToString()), verb,
+    public static JournalEntry EntryOf(Exchange e, string verb) => new(e.User.Name, Cut(e.Http.Request.Headers.UserAgent.ToString()), verb,
         ResourceOf(e.Info), Cut(e.Info.Subresource), Cut(e.Info.Namespace), Cut(e.Info.Name));
 
     /// <summary>Only the authorizer's refusal is certain not to quote a Secret.</summary>

@@ -1,6 +1,9 @@
+using System.Text.Json.Serialization;
+
 namespace MiniKube.Testing.Host.Journal;
 
-/// <summary>A write, whether it succeeded or not, or a read that was forbidden. It has nothing of a Secret's content.</summary>
+/// <summary>A write, whether it succeeded or not, or a read that was forbidden or that a search has failed. It has nothing of a Secret's
+/// content.</summary>
 /// <param name="Resource">As in <c>configmaps</c> or <c>deployments.apps</c>.</param>
 /// <param name="Name">Empty for a collection, and for a creation that was refused before its body was read.</param>
 internal sealed record JournalEntry(string User, string UserAgent, string Verb, string Resource, string Subresource, string Namespace,
@@ -27,11 +30,16 @@ internal sealed record JournalEntry(string User, string UserAgent, string Verb, 
     /// <summary>Whether the server made the name from <c>generateName</c>.</summary>
     public bool GeneratedName { get; init; }
 
-    /// <summary>Whether the write can meet a conflict: it is an update, or its body mentions a resource version.</summary>
+    /// <summary>Whether the write can meet a conflict: it is an update, or its body mentions a resource version. For the operator of
+    /// a search, the body is decoded, and must name a version.</summary>
     public bool Conditional { get; init; }
 
     /// <summary>See <see cref="WriteContent"/>. Null outside a search.</summary>
     public string? Content { get; init; }
+
+    /// <inheritdoc cref="WriteContent.ExactDigest"/>
+    [JsonIgnore]
+    public string? ExactContent { get; init; }
 
     /// <summary>Whether it repeats the object's last change after a pause, with other times in it.</summary>
     public bool Periodic { get; init; }
@@ -161,8 +169,9 @@ internal sealed class RequestJournal(TimeProvider time)
     private bool TrackContent(JournalEntry change)
     {
         var (key, now) = ((change.Resource, change.Namespace, change.Name), time.GetUtcNow());
-        var isPeriodic = _contents.Remove(key, out var last) && last.Content == change.Content && now - last.Time >= MinPeriod;
-        if (change.Content is { } content && _contents.Count < MaxWrites) _contents[key] = (content, now);
+        var content = change.ExactContent ?? change.Content;
+        var isPeriodic = _contents.Remove(key, out var last) && last.Content == content && now - last.Time >= MinPeriod;
+        if (content is not null && _contents.Count < MaxWrites) _contents[key] = (content, now);
         return isPeriodic;
     }
 }

@@ -20,8 +20,23 @@ internal sealed class Answers(IReadOnlyList<AnswerRule> rules)
 {
     private readonly Lock _gate = new();
     private readonly List<(string Namespace, string Name)> _invented = [];
+    private readonly HashSet<int> _called = [];
 
     public bool IsEmpty => rules.Count == 0;
+
+    /// <summary>The local ports of the answers to which no connection has been led.</summary>
+    public IReadOnlyList<int> Uncalled
+    {
+        get
+        {
+            lock (_gate) return [.. rules.Select(rule => rule.LocalPort).Except(_called)];
+        }
+    }
+
+    public void RecordCall(int localPort)
+    {
+        lock (_gate) _called.Add(localPort);
+    }
 
     /// <returns>The local port of the first rule that matches, or null.</returns>
     public int? Find(string kind, string ns, string name, int port) =>

@@ -26,7 +26,7 @@ internal sealed class CallMap(IReadOnlyList<Service> services, IReadOnlyList<Pod
 
     public CallResult Resolve(string name, Answers answers) => name.Split('.') switch
     {
-        [var service, var ns, "svc", "cluster", "local"] when namespaces.Contains(ns) => ResolveService(ns, service, answers),
+        [var service, var ns, "svc", "cluster", "local"] => ResolveService(ns, service, answers),
         [var host, var service, var ns, "svc", "cluster", "local"] when Find(ns, service) is { } found =>
             AddressesOf(PodsOf(found).Where(pod => (pod.Spec!.Hostname == host && pod.Spec.Subdomain == service) || IsAt(pod, host))),
         [var host, var ns, "pod", "cluster", "local"] => AddressesOf(pods.Where(pod => pod.Namespace == ns && IsAt(pod, host))),
@@ -99,7 +99,10 @@ internal sealed class CallMap(IReadOnlyList<Service> services, IReadOnlyList<Pod
         var service = Find(ns, name);
         if (service?.Spec?.ClusterIPs?.FirstOrDefault(IsVersion4) is { } address) return new([address]);
         if (service is not null && AddressesOf(PodsOf(service)) is { Addresses: not null } headless) return headless;
-        return answers.InventAddress(ns, name) is { } invented ? new([invented]) : new(Called: NameOf(AnswerRule.OfService, ns, name));
+        if (answers.InventAddress(ns, name) is { } invented) return new([invented]);
+
+        // With the search path, a name such as example.com also arrives here.
+        return namespaces.Contains(ns) ? new(Called: NameOf(AnswerRule.OfService, ns, name)) : new();
     }
 
     private Service? Find(string ns, string name) => services.FirstOrDefault(service => service.Namespace == ns && service.Name == name);

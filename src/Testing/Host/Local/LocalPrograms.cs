@@ -24,7 +24,8 @@ internal sealed record ReadinessRequest(bool Ready);
 
 /// <summary>Lets programs on this machine take the place of pods. <c>POST /testing/local</c> opens a session, which lasts as long as the
 /// request. <c>PUT /testing/local/ID</c> says whether the program is ready, and <c>DELETE</c> returns when the place is free.
-/// <c>POST /testing/local-calls/ID</c> says where a lookup or a connection of the program leads.</summary>
+/// <c>POST /testing/local-calls/ID</c> says where a lookup or a connection of the program leads, and <c>GET</c> returns the ports of the
+/// answers that nobody has called.</summary>
 internal sealed class LocalPrograms(ClusterPaths paths, Uri apiServer, SimulatorControl simulator, CertManagerStandIn certManager)
 {
     private const string DefaultAccount = "default";
@@ -54,10 +55,13 @@ internal sealed class LocalPrograms(ClusterPaths paths, Uri apiServer, Simulator
         {
             var (call, answers) = (await api.Json.ReadAsync<CallRequest>(exchange.Http), _sessions.Get(id).Answers);
             var map = await new CachedObjects(api.Server.Storage.Reader).CallMapAsync(exchange.Http.RequestAborted);
-            return IPAddress.TryParse(call.Address, out var address)
-                ? map.Route(address, call.Port, answers, _sessions.All, apiServer.Port)
-                : map.Resolve(call.Name ?? throw ApiErrors.BadRequest("a call needs a name or an address"), answers);
+            if (!IPAddress.TryParse(call.Address, out var address))
+                return map.Resolve(call.Name ?? throw ApiErrors.BadRequest("a call needs a name or an address"), answers);
+            var route = map.Route(address, call.Port, answers, _sessions.All, apiServer.Port);
+            if (route is { Called: not null, Port: { } port }) answers.RecordCall(port);
+            return route;
         });
+        api.Map("GET", "local-calls", (_, id) => Task.FromResult<object>(new ItemList<int>(_sessions.Get(id).Answers.Uncalled)));
         api.Map("DELETE", "local", (_, id) =>
         {
             _sessions.Remove(id);

@@ -67,11 +67,9 @@ internal sealed class SessionStream(LocalSession session, StorageParts storage, 
         try
         {
             var container = await resolver.ResolveAsync(cancellationToken);
-            if (!isStarting || !ExpectsPod || (hasPod && !LacksNodeName())) return container;
+            if (!isStarting || !ExpectsPod || WhatPodLacks(hasPod, container.PodName) is not { } problem) return container;
             if (Stopwatch.GetElapsedTime(_start) < MaxPodWait) return null;
-            _notices.Add(hasPod
-                ? $"the pod {container.PodName} has not been scheduled, so spec.nodeName is empty"
-                : $"{session.Workload} has no pod, so the pod name {container.PodName} is made up; kubectl get events shows why");
+            _notices.Add(problem);
             return container;
         }
         catch (ContainerConfigException e)
@@ -82,7 +80,16 @@ internal sealed class SessionStream(LocalSession session, StorageParts storage, 
         }
     }
 
-    /// <summary>Updates the session. It keeps its pod for as long as that exists.</summary>
+    /// <returns>Null if the program can start in the session's pod.</returns>
+    private string? WhatPodLacks(bool hasPod, string name)
+    {
+        if (!hasPod) return $"{session.Workload} has no pod, so the pod name {name} is made up; kubectl get events shows why";
+        if (!session.Workload.IsCurrent(session.Pod))
+            return $"{session.Workload} has no pod of its current template, so the program takes the name of the older pod {name}";
+        return LacksNodeName() ? $"the pod {name} has not been scheduled, so spec.nodeName is empty" : null;
+    }
+
+    /// <summary>Updates the session. It starts in a pod of the current template, and keeps that pod for as long as it exists.</summary>
     /// <returns>Whether the workload has a pod.</returns>
     private async Task<bool> FollowWorkloadAsync(CancellationToken cancellationToken)
     {
@@ -91,10 +98,11 @@ internal sealed class SessionStream(LocalSession session, StorageParts storage, 
         if (stored is null) _notices.Add($"{workload} has been deleted");
         else session.Workload = workload = kind.Read(stored);
 
-        var pod = (await _objects.SnapshotAsync("", "pods", cancellationToken)).InNamespace(workload.Namespace)
+        var pods = (await _objects.SnapshotAsync("", "pods", cancellationToken)).InNamespace(workload.Namespace)
             .Where(p => workload.Selector?.Matches(p.Labels) ?? p.Name == workload.Name)
             .OrderBy(p => p.Name != session.Pod.Name)
-            .Select(p => p.As<Pod>()).FirstOrDefault(p => workload.Owns(p) && p.IsActive);
+            .Select(p => p.As<Pod>()).Where(p => workload.Owns(p) && p.IsActive);
+        var pod = (_sentContainer is null ? pods.FirstOrDefault(workload.IsCurrent) : null) ?? pods.FirstOrDefault();
         var template = workload.Template;
         session.Pod = pod is null
             ? template with { Metadata = template.Metadata! with { Name = session.Pod.Name, Uid = session.Pod.Uid } }

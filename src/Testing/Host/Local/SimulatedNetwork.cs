@@ -49,8 +49,9 @@ internal sealed class SimulatedNetwork(CachedObjects objects, LocalSessions sess
     {
         foreach (var session in sessions.All.Where(session => !session.Answers.IsEmpty))
         {
-            if (find(await objects.CallMapAsync(cancellationToken), session.Answers) is { } port)
-                return await session.ConnectToAnswerAsync(port, cancellationToken);
+            if (find(await objects.CallMapAsync(cancellationToken), session.Answers) is not { } port) continue;
+            session.Answers.RecordCall(port);
+            return await session.ConnectToAnswerAsync(port, cancellationToken);
         }
 
         return null;

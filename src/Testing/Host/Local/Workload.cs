@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Apps;
@@ -27,15 +28,30 @@ internal sealed record WorkloadKind(string Group, string Name, string ShortName,
 
     public Workload Read(StoredObject stored)
     {
-        if (this == Deployment && stored.As<Deployment>().Spec is { } d) return Of(d.Template, d.Selector, d.Replicas);
-        if (this == StatefulSet && stored.As<StatefulSet>().Spec is { } s) return Of(s.Template, s.Selector, s.Replicas);
-        if (this == DaemonSet && stored.As<DaemonSet>().Spec is { } set) return Of(set.Template, set.Selector, replicas: null);
+        if (this == Deployment && stored.As<Deployment>() is { Spec: { Template: { } template } d } deployment)
+        {
+            var hash = TemplateFingerprint.Hash(template, deployment.Status?.CollisionCount);
+            return Of(template, d.Selector, d.Replicas) with { Revision = (TemplateFingerprint.HashLabel, hash) };
+        }
+
+        if (this == StatefulSet && stored.As<StatefulSet>() is { Spec: { } s } stateful)
+        {
+            var observed = stateful.Status?.ObservedGeneration == stateful.Metadata?.Generation ? stateful.Status : null;
+            return Of(s.Template, s.Selector, s.Replicas) with { Revision = ("controller-revision-hash", observed?.UpdateRevision) };
+        }
+
+        if (this == DaemonSet && stored.As<DaemonSet>() is { Spec: { } set } daemons)
+        {
+            var generation = daemons.Metadata?.Annotations?.GetValueOrDefault("deprecated.daemonset.template.generation");
+            return Of(set.Template, set.Selector, replicas: null) with { Revision = ("pod-template-generation", generation) };
+        }
+
         return new(this, stored.Name, stored.As<Pod>(), Selector: null, WantsPods: true);
 
-        Workload Of(PodTemplateSpec? template, LabelSelector? selector, int? replicas)
+        Workload Of(PodTemplateSpec? pods, LabelSelector? selector, int? replicas)
         {
-            var metadata = (template?.Metadata ?? new()) with { Namespace = stored.Namespace, Name = $"{stored.Name}-0", Uid = stored.Uid };
-            return new(this, stored.Name, new Pod { Metadata = metadata, Spec = template?.Spec }, Selector.From(selector), replicas != 0);
+            var metadata = (pods?.Metadata ?? new()) with { Namespace = stored.Namespace, Name = $"{stored.Name}-0", Uid = stored.Uid };
+            return new(this, stored.Name, new Pod { Metadata = metadata, Spec = pods?.Spec }, Selector.From(selector), replicas != 0);
         }
     }
 }
@@ -44,6 +60,10 @@ internal sealed record WorkloadKind(string Group, string Name, string ShortName,
 /// <param name="Selector">Null if the workload is a single pod.</param>
 internal sealed record Workload(WorkloadKind Kind, string Name, Pod Template, Selector? Selector, bool WantsPods)
 {
+    /// <summary>The label of the pods that have the current template. Its value is null until the controller has seen that template.
+    /// </summary>
+    public (string Label, string? Value)? Revision { get; init; }
+
     public string Namespace => Template.Namespace;
 
     public IReadOnlyList<Container> Containers => Template.Spec?.Containers ?? [];
@@ -56,6 +76,8 @@ internal sealed record Workload(WorkloadKind Kind, string Name, Pod Template, Se
         ? pod.Name == Name
         : Selector.Matches(pod.Labels) && pod.ControllerRef?.Name
             == (Kind == WorkloadKind.Deployment ? $"{Name}-{pod.Labels.GetValueOrDefault("pod-template-hash")}" : Name));
+
+    public bool IsCurrent(Pod pod) => Revision is not var (label, value) || pod.Labels.GetValueOrDefault(label) == value;
 
     public override string ToString() => $"{Kind.Name}/{Name}";
 }

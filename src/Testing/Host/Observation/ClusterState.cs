@@ -22,6 +22,9 @@ internal sealed record StateRequest
 
     /// <summary>The sequence number after which writes are steps, or are part of a history.</summary>
     public long After { get; set; }
+
+    /// <summary>Limits a history to the writes of Secrets, which is much cheaper.</summary>
+    public bool OnlySecrets { get; set; }
 }
 
 /// <summary>One object without what differs between any two clusters. Objects with generated names can have the same name here.</summary>
@@ -33,16 +36,24 @@ internal sealed record ObjectState(string Resource, string Namespace, string Nam
 
     /// <summary>Null unless the request names an operator.</summary>
     public ObjectIdentity? Identity { get; init; }
+
+    /// <summary>Null unless the request names an operator, and that has changed the object.</summary>
+    public List<Rewrite>? Rewrites { get; init; }
 }
 
 /// <summary>What tells an object from others in its own cluster.</summary>
 /// <param name="Name">Without masks.</param>
-/// <param name="Owner">The UID of its controller, or null.</param>
+/// <param name="Owner">The UID of its controller, or else of a pod that owns it, or null.</param>
 internal sealed record ObjectIdentity(string Uid, string Name, string? Owner)
 {
-    public static ObjectIdentity Of(SourceObject source) => new($"{source.Document["metadata"]?["uid"]}", source.Name,
-        (source.Document["metadata"]?["ownerReferences"] as JsonArray)?.FirstOrDefault(owner => (bool?)owner?["controller"] == true)?["uid"]
-            ?.ToString());
+    public static ObjectIdentity Of(SourceObject source)
+    {
+        var metadata = source.Document["metadata"];
+        var owners = metadata?["ownerReferences"] as JsonArray ?? [];
+        var owner = owners.FirstOrDefault(reference => (bool?)reference?["controller"] == true)
+            ?? owners.FirstOrDefault(reference => (string?)reference?["kind"] == "Pod");
+        return new($"{metadata?["uid"]}", source.Name, owner?["uid"]?.ToString());
+    }
 }
 
 /// <summary>An object as it is stored.</summary>
@@ -57,6 +68,8 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
         "flowschemas.flowcontrol.apiserver.k8s.io", "prioritylevelconfigurations.flowcontrol.apiserver.k8s.io",
     ];
 
+    private readonly Rewrites _rewrites = new(new OldRevisions(storage));
+
     /// <exception cref="StatusException">400 for a rule that is not valid, 503 if the store does not answer.</exception>
     public async Task<List<ObjectState>> ReadAsync(StateRequest request, CancellationToken cancellationToken)
     {
@@ -65,6 +78,8 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
         var (writes, revisions) = (journal.Writes(), new OldRevisions(storage));
         var masks = new TextMasks(objects, writes, request.RandomNames.Select(IgnoreRule.Parse));
         var origins = request.Operator is { } user ? new Origins(journal, objects, masks, user, request.After) : null;
+        var changes = writes.Where(write => write is { Changed: true, Revision: not null })
+            .ToLookup(write => (write.Resource, write.Resource == "namespaces" ? "" : write.Namespace, write.Name));
         var states = new List<ObjectState>();
         foreach (var source in objects)
         {
@@ -73,10 +88,14 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
             var fields = new ObjectFields(source, masks).Read();
             foreach (var path in fields.Keys.Where(path => own.Exists(rule => rule.Covers(path))).ToList()) fields.Remove(path);
             var origin = own.Exists(rule => rule.Covers(Origins.Path)) ? null : origins?.Of(source);
+            var past = changes[(source.Resource, source.Namespace, source.Name)];
+            var rewrites = await _rewrites.OfAsync(source, [.. past], request, masks, cancellationToken);
+            rewrites?.RemoveAll(rewrite => own.Exists(rule => rule.Covers(rewrite.Path)));
             states.Add(new(source.Resource, masks.Apply(source.Namespace), masks.Apply(source.Name), fields, origin)
             {
                 EndedPhases = source.IsCustom ? await revisions.EndedPhasesAsync(source, writes, cancellationToken) : null,
                 Identity = origins is null ? null : ObjectIdentity.Of(source),
+                Rewrites = rewrites,
             });
         }
 

@@ -8,7 +8,7 @@ namespace MiniKube.Testing.Host.Observation;
 
 /// <summary>Turns an object into a table of paths and values, such as <c>spec.containers[web].image</c>. Counters that depend on its
 /// history are left out, the order of lists is dropped, and the values of a Secret are replaced by digests.</summary>
-internal sealed class ObjectFields(SourceObject source, TextMasks masks)
+internal sealed class ObjectFields(SourceObject source, TextMasks masks, Masking masking = Masking.BetweenRuns)
 {
     private const string Claims = "resourceclaims.resource.k8s.io", AllocatedDevice = "status.allocation.devices.results[].";
 
@@ -26,12 +26,15 @@ internal sealed class ObjectFields(SourceObject source, TextMasks masks)
 
     /// <summary>A digest of the body of an update or a patch.</summary>
     /// <param name="isOfStatus">Whether only the status counts, or only the rest. Null if both do.</param>
-    public static string DigestOf(JsonNode? body, string resource, bool? isOfStatus)
+    public static string DigestOf(JsonNode? body, string resource, bool? isOfStatus, Masking masking = Masking.BetweenRuns)
     {
-        var fields = new ObjectFields(new(resource, false, "", "", []), TextMasks.General).Flatten("", body)
+        var fields = new ObjectFields(new(resource, false, "", "", []), TextMasks.General, masking).Flatten("", body)
             .Where(f => isOfStatus is null || body is JsonArray || f.Key.StartsWith("status.", StringComparison.Ordinal) == isOfStatus);
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(fields))), 0, 3);
     }
+
+    public static bool IsNodePort(string path) =>
+        path.EndsWith(".nodePort", StringComparison.Ordinal) || path.EndsWith(".healthCheckNodePort", StringComparison.Ordinal);
 
     private SortedDictionary<string, string> Flatten(string path, JsonNode? node)
     {
@@ -81,10 +84,11 @@ internal sealed class ObjectFields(SourceObject source, TextMasks masks)
 
     private string Text(string path, JsonValue value)
     {
-        if (source.Resource == "secrets" && Array.Exists(SecretPaths, secret => path.StartsWith(secret, StringComparison.Ordinal)))
-            return Digest(value.ToString());
-        if (path.EndsWith(".nodePort", StringComparison.Ordinal) || path.EndsWith(".healthCheckNodePort", StringComparison.Ordinal))
-            return "<port>";
+        var isSecret = source.Resource == "secrets"
+            && Array.Exists(SecretPaths, secret => path.StartsWith(secret, StringComparison.Ordinal));
+        if (masking == Masking.WithinRun) return masks.ApplyWithinRun(isSecret ? Decode(value.ToString()) : value.ToString(), isSecret);
+        if (isSecret) return Digest(Decode(value.ToString()));
+        if (IsNodePort(path)) return "<port>";
         if (source.Resource == Claims && path == AllocatedDevice + "request")
             value = JsonValue.Create(value.ToString().Split('/')[0]); // without the alternative of a prioritized list
         return value.GetValueKind() == JsonValueKind.String
@@ -92,12 +96,14 @@ internal sealed class ObjectFields(SourceObject source, TextMasks masks)
             : masks.Apply(value.ToJsonString());
     }
 
-    private string Digest(string value)
+    private static string Decode(string value)
     {
         var bytes = new byte[value.Length];
-        var text = Convert.TryFromBase64String(value, bytes, out var length) ? Encoding.Latin1.GetString(bytes, 0, length) : value;
-        return $"<secret {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(masks.Apply(text))), 0, 3)}>";
+        return Convert.TryFromBase64String(value, bytes, out var length) ? Encoding.Latin1.GetString(bytes, 0, length) : value;
     }
+
+    private string Digest(string text) =>
+        $"<secret {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(masks.Apply(text))), 0, 3)}>";
 
     private static bool IsCounter(string member, JsonNode? value) =>
         Array.Exists(Counters, counter => member.EndsWith(counter, StringComparison.OrdinalIgnoreCase))

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Testing.Host.Journal;
 
@@ -23,7 +24,14 @@ internal sealed record RestRequest
 
 /// <param name="Sequence">That of the last write in the journal that has changed something, apart from heartbeats.</param>
 /// <param name="Message">What keeps the cluster busy.</param>
-internal sealed record RestResult(bool AtRest, long Sequence, string? Message = null);
+internal sealed record RestResult(bool AtRest, long Sequence, string? Message = null)
+{
+    /// <summary>Counts each <see cref="JournalEntry.Periodic"/> write during the wait. Null if there was none.</summary>
+    public Dictionary<string, int>? Repeats { get; init; }
+
+    /// <summary>For how long a request was in flight, in real time.</summary>
+    public double BusySeconds { get; init; }
+}
 
 /// <summary>Waits until, for a quiet period, no write changes anything, no refused write is being retried, and no request is in flight.
 /// </summary>
@@ -45,8 +53,10 @@ internal sealed class RestWait
     private readonly PatientClock _clock = new();
     private readonly Dictionary<(string User, string Resource), TimeSpan> _refusals = [];
     private readonly Dictionary<string, int> _writers = [];
+    private readonly Dictionary<string, int> _repeats = [];
     private readonly TimeSpan _quiet;
     private TimeSpan _end;
+    private TimeSpan _busy;
     private long _seen;
     private long _lastChange;
     private long _watches;
@@ -74,13 +84,16 @@ internal sealed class RestWait
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            var tick = Stopwatch.GetTimestamp();
             _clock.Advance();
             var (isInFlight, isStarting) = (_journal.InFlight > 0, IsStarting());
             foreach (var write in _journal.Writes(_seen)) Take(write);
             if (isStarting) Extend(_quiet);
+            if (isInFlight) _busy += Stopwatch.GetElapsedTime(tick);
 
             // A request in flight delays the end but does not restart the period, or a client that polls would prevent rest.
-            if (_clock.Now >= _end && !isInFlight) return new(true, _lastChange);
+            if (_clock.Now >= _end && !isInFlight)
+                return new(true, _lastChange) { Repeats = _repeats.Count > 0 ? _repeats : null, BusySeconds = _busy.TotalSeconds };
             if (_clock.Now.TotalSeconds >= _request.TimeoutSeconds || _writes >= _request.MaxWrites)
                 return new(false, _lastChange, Explain(isStarting));
         }
@@ -98,15 +111,21 @@ internal sealed class RestWait
     private void Take(JournalEntry write)
     {
         _seen = write.Sequence;
+        if (write.Periodic && !IsIgnored(write)) Count(_repeats, write);
         if (!Counts(write) || !(write.Changed || IsRetried(write))) return;
         if (write.Changed) _lastChange = write.Sequence;
         Extend(write.Changed ? _quiet : Backoff(write));
+        Count(_writers, write);
+        _writes++;
+    }
+
+    private static void Count(Dictionary<string, int> writers, JournalEntry write)
+    {
         var resource = write.Subresource.Length == 0 ? write.Resource : $"{write.Resource}/{write.Subresource}";
         var name = write.GeneratedName ? "with generated names" : $"{write.Namespace}/{write.Name}".TrimStart('/');
         var writer = $"{write.User}: {write.Verb} {resource} {name}{(write.Changed ? "" : $", refused with {write.Code} {write.Reason}")}";
-        if (_writers.Count < RequestJournal.MaxWrites || _writers.ContainsKey(writer))
-            _writers[writer] = _writers.GetValueOrDefault(writer) + 1;
-        _writes++;
+        if (writers.Count < RequestJournal.MaxWrites || writers.ContainsKey(writer))
+            writers[writer] = writers.GetValueOrDefault(writer) + 1;
     }
 
     /// <summary>How long to wait for the next attempt, judging by the pause before this one.</summary>
@@ -120,7 +139,9 @@ internal sealed class RestWait
 
     private void Extend(TimeSpan period) => _end = _clock.Now + period > _end ? _clock.Now + period : _end;
 
-    private bool Counts(JournalEntry write) => !write.Heartbeat && !_ignored.Exists(rule => rule.Selects(write.Resource, write.Name));
+    private bool Counts(JournalEntry write) => !write.Heartbeat && !IsIgnored(write);
+
+    private bool IsIgnored(JournalEntry write) => _ignored.Exists(rule => rule.Selects(write.Resource, write.Name));
 
     /// <summary>Clients take "not found" and "already exists" as answers, and try again after other errors.</summary>
     private static bool IsRetried(JournalEntry write) => write is { Code: 0 or (>= 400 and not 404), Reason: not "AlreadyExists" };

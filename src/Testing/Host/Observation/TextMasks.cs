@@ -3,10 +3,22 @@ using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Testing.Host.Journal;
+using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Testing.Host.Observation;
+
+/// <summary>Which values a comparison leaves out.</summary>
+internal enum Masking
+{
+    /// <summary>All that differs between two clusters. The values of Secrets become digests.</summary>
+    BetweenRuns,
+
+    /// <summary>Only what may rightly change within one cluster. The values of Secrets are readable.</summary>
+    WithinRun,
+}
 
 /// <summary>Replaces the parts of a text that differ between any two clusters: generated names, UIDs, times, addresses, the names of
 /// nodes and devices, certificates and tokens.</summary>
@@ -20,6 +32,7 @@ internal sealed partial class TextMasks
     private static readonly string[] HashLabels = ["pod-template-hash", "controller-revision-hash"];
 
     private readonly Dictionary<string, string> _replacements = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _hostAddresses = new(StringComparer.Ordinal);
     private readonly SearchValues<string> _search;
     private readonly int[] _lengths;
 
@@ -46,19 +59,57 @@ internal sealed partial class TextMasks
 
     public string Apply(string text)
     {
-        if (text.Contains(':', StringComparison.Ordinal) && IPAddress.TryParse(text, out _)) return "<address>";
-        return ReplaceKnown(Variable().Replace(text, match => $"<{match.Groups.Values.Last(group => group.Success).Name}>"));
+        if (IsVersion6(text)) return "<address>";
+        return ReplaceKnown(Variable().Replace(text, match => $"<{KindOf(match)}>"));
     }
+
+    /// <summary>Like <see cref="Apply"/>, but keeps the values of <see cref="LastingIn"/>.</summary>
+    public string ApplyWithinRun(string text, bool isSecret)
+    {
+        if (IsVersion6(text)) return _hostAddresses.Contains(text) ? "<address>" : text;
+        return ReplaceKnown(Variable().Replace(text, match => IsLasting(match, isSecret) ? match.Value : $"<{KindOf(match)}>"));
+    }
+
+    /// <summary>Returns the values that differ between runs, but that users rely on within one: certificates, keys, and addresses other
+    /// than those of pods and nodes.</summary>
+    /// <param name="isSecret">In a Secret, a UID counts too, because it may be a password.</param>
+    public IEnumerable<string> LastingIn(string text, bool isSecret)
+    {
+        if (IsVersion6(text)) return _hostAddresses.Contains(text) ? [] : [text];
+        return Variable().Matches(text).Where(match => IsLasting(match, isSecret)).Select(match => match.Value);
+    }
+
+    public static bool HasPem(string text) => Variable().Matches(text).Any(match => KindOf(match) == "pem");
+
+    private static bool IsVersion6(string text) => text.Contains(':', StringComparison.Ordinal) && IPAddress.TryParse(text, out _);
+
+    private static string KindOf(Match match) => match.Groups.Values.Last(group => group.Success).Name;
+
+    private bool IsLasting(Match match, bool isSecret) => KindOf(match) switch
+    {
+        "pem" => true,
+        "uid" => isSecret,
+        "address" => !match.Value.StartsWith("127.", StringComparison.Ordinal) && !_hostAddresses.Contains(match.Value),
+        _ => false,
+    };
 
     private void Learn(SourceObject source)
     {
         var metadata = source.Document["metadata"];
         if (source.Resource == "nodes") Add(source.Name, "<node>");
+        _hostAddresses.UnionWith(AddressesOf(source).OfType<string>());
         if (source.Resource == "resourceslices.resource.k8s.io") LearnDevices(ApiJson.FromDocument<ResourceSlice>(source.Document));
         if (metadata?["generateName"] is not null && GeneratedSuffix().IsMatch(source.Name)) Add(source.Name[^SuffixLength..], "*");
         foreach (var label in HashLabels)
             if ((string?)metadata?["labels"]?[label] is { } value) Add(value, "<hash>");
     }
+
+    private static IEnumerable<string?> AddressesOf(SourceObject source) => source.Resource switch
+    {
+        "nodes" => (ApiJson.FromDocument<KubeNode>(source.Document).Status?.Addresses ?? []).Select(address => address.Address),
+        "pods" => (ApiJson.FromDocument<Pod>(source.Document).Status?.PodIPs ?? []).Select(address => address.Ip),
+        _ => [],
+    };
 
     /// <summary>Operators copy these names from claims. A name without a digit is likely to be an ordinary word.</summary>
     private void LearnDevices(ResourceSlice slice)

@@ -28,6 +28,7 @@ internal sealed class WriteHistory(StorageParts storage, RequestJournal journal,
         var history = new History([], [.. objects.SelectMany(SecretValuesOf)]);
         foreach (var write in writes.Where(write => write.Sequence > request.After && !write.Heartbeat))
         {
+            if (request.OnlySecrets && write.Resource != "secrets") continue;
             var revision = history.Items.Count < MaxDetailed || write.Resource == "secrets" ? write.Revision : null;
             var before = await _revisions.ReadAsync(write, revision - 1, cancellationToken);
             var after = await _revisions.ReadAsync(write, revision, cancellationToken);

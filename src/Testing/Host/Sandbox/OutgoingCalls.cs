@@ -62,7 +62,6 @@ internal sealed class OutgoingCalls(PacketTap tap)
 
     private static IPAddress[] Resolve(string name)
     {
-        if (!name.EndsWith(".cluster.local", StringComparison.Ordinal)) return [];
         if (Ask($"lookup {Uri.EscapeDataString(name)}") is not var (socket, line)) return [];
         using (socket) return Array.ConvertAll(line.Split(' ', StringSplitOptions.RemoveEmptyEntries), IPAddress.Parse);
     }
