@@ -52,6 +52,12 @@ public sealed record ExploreOptions
     /// <summary>Gets what the user should know at once, such as why only one operator runs at a time.</summary>
     internal Action<string>? Notice { get; init; }
 
+    /// <summary>Null if nobody is to be told about long waits.</summary>
+    internal WaitNotices? Waits { get; init; }
+
+    /// <summary>Whether a known finding covers a symptom. Null if none is known.</summary>
+    internal Func<Symptom, bool>? Accepts { get; init; }
+
     /// <summary>Hidden in reports. The search adds the values of its runs.</summary>
     internal SecretValues Secrets { get; init; } = new();
 

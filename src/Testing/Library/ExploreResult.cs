@@ -30,18 +30,28 @@ public sealed class ExploreResult
     /// <summary>What went wrong in later runs without faults, or whose fault did not fire. A finding like it may need no fault.</summary>
     public IReadOnlyList<string> FailuresWithoutFaults { get; internal init; } = [];
 
-    /// <summary>The fields that were not compared because they differ between runs without faults, such as a random password.</summary>
+    /// <summary>The fields that were not compared between runs, because they differ even without faults. If such a value is written only
+    /// once, as a random password is, it must still stay the same within each run.</summary>
     public IReadOnlyList<string> Noise { get; internal init; } = [];
 
     /// <summary>The kinds of fault that were not tried, each with the reason, as in <c>conflict: no write of the operator …</c>.</summary>
     public IReadOnlyList<string> NotApplied { get; internal init; } = [];
 
     /// <summary>What is not a finding but deserves a look: the operator has ended by itself, has lacked a permission, has ignored a step,
-    /// or has called a pod in vain.</summary>
+    /// has called a pod or looked up a name in vain, or has not called an answer.</summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 
     /// <summary>What the operator's roles allow and no run has used, as in <c>ClusterRole manager: pods: delete, patch</c>.</summary>
     public IReadOnlyList<string> UnusedPermissions { get; internal init; } = [];
+
+    /// <summary>The findings that the user has accepted as known. They are not among <see cref="Findings"/>.</summary>
+    internal IReadOnlyList<Finding> Accepted { get; init; } = [];
+
+    /// <summary>The <see cref="Trial.Kind"/> of each fault that has fired, without repetitions.</summary>
+    internal IReadOnlyList<string> FiredKinds { get; init; } = [];
+
+    /// <summary>One line for each of <see cref="Accepted"/>.</summary>
+    internal IReadOnlyList<string> AcceptedLines => [.. Accepted.Select(known => $"{known.Faults[0]}: {known.Problem.Split('\n')[0]}")];
 
     /// <summary>The runs that have failed and have not been confirmed yet. Null if the search has ended.</summary>
     internal IReadOnlyList<Finding>? Suspects { get; init; }
@@ -76,6 +86,7 @@ public sealed class ExploreResult
         for (var i = 0; i < Findings.Count; i++) text.Append("\nFinding ").Append(i + 1).Append(": ").Append(Findings[i]).Append('\n');
         for (var i = 0; i < Suspects?.Count; i++) text.Append("\nSuspect ").Append(i + 1).Append(": ").Append(Suspects[i]).Append('\n');
         return text.Append('\n')
+            .Section("Accepted findings", AcceptedLines, int.MaxValue)
             .Section("What the operator wrote without faults", [.. Steps.Select(step => $"{step.Title}: {step.Summary()}")], int.MaxValue)
             .Section("Permissions that no run used", [.. UnusedPermissions.Select(Report.Shorten)], MaxPermissionsShown)
             .Section("Faults that never fired", NotFired).Section("Failures that did not happen again", Unconfirmed)

@@ -6,7 +6,8 @@ namespace MiniKube.Testing;
 /// <summary>How a run has gone wrong.</summary>
 public enum FindingKind
 {
-    /// <summary>It ended in another state than the run without faults.</summary>
+    /// <summary>It ended in another state than the run without faults, or it replaced a value that is otherwise written only once.
+    /// </summary>
     DifferentState,
 
     /// <summary><see cref="ExploreOptions.Check"/> threw.</summary>
@@ -18,8 +19,8 @@ public enum FindingKind
     /// <summary>The cluster never came to rest.</summary>
     NeverAtRest,
 
-    /// <summary>An upgrade of the operator replaced or deleted objects, changed pod templates, or had writes refused. Only
-    /// <c>mk explore</c> tries upgrades.</summary>
+    /// <summary>An upgrade of the operator replaced or deleted objects, replaced values, changed pod templates, or had writes refused.
+    /// Only <c>mk explore</c> tries upgrades.</summary>
     DisruptiveUpgrade,
 }
 
@@ -57,9 +58,22 @@ public sealed class Finding
 
     internal Wording Wording { get; init; } = Wording.CSharp;
 
+    /// <summary>All that has gone wrong in its runs.</summary>
+    internal IReadOnlyList<Symptom> Symptoms { get; init; } = [];
+
+    /// <inheritdoc cref="ExploreOptions.Accepts"/>
+    internal Func<Symptom, bool>? Accepts { get; init; }
+
+    internal bool IsAccepted => Accepts is not null && Symptoms is [_, ..] && Symptoms.All(Accepts);
+
+    /// <summary>If known findings cover some of the symptoms, these are the others. Otherwise it is empty.</summary>
+    internal IReadOnlyList<string> NewSymptoms =>
+        Accepts is not null && Symptoms.Any(Accepts) ? [.. Symptoms.Where(symptom => !Accepts(symptom)).Select(s => s.ToString())] : [];
+
     /// <summary>Returns the finding as a part of the report.</summary>
     public override string ToString() => new StringBuilder(Faults[0]).Append('\n')
         .Section(Report.Title(Kind), Problem.Split('\n'), max: 60).Append(Note).Append(Note is "" ? "" : "\n")
+        .Section("A part of this is accepted, but not", NewSymptoms)
         .Section("The writes", LastWrites, int.MaxValue).Section("The operator", Output, int.MaxValue)
         .Section("The same happens with", [.. Faults.Skip(1)])
         .Section(Wording.RepeatTitle, [Repeat]).ToString().TrimEnd();

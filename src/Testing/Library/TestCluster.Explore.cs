@@ -18,6 +18,9 @@ public sealed partial class TestCluster
     /// <summary>In a run of a search, this keeps the output of the scenario for the report.</summary>
     internal Action<string>? ScenarioOutput { get; set; }
 
+    /// <summary>In a search, this is told what the cluster's methods wait for. The text completes "waits for …".</summary>
+    internal Action<string>? WaitingFor { get; set; }
+
     /// <summary>For a scenario that does not know what to wait for, and that calls this at the same places in each run. The search learns
     /// the state to wait for at each, compares it, and lets some faults last into the next step.</summary>
     /// <exception cref="TimeoutException">The cluster does not come to rest.</exception>

@@ -18,7 +18,12 @@ public sealed partial class TestCluster
 
     internal Task<LocalPod> OpenPodAsync(LocalProgram program, CancellationToken cancellationToken)
     {
-        var settings = new PodSettings { MaxWait = Options.WaitTimeout.OrInfinite(), AdminKubeconfig = _ => KubeconfigPath };
+        var settings = new PodSettings
+        {
+            MaxWait = Options.WaitTimeout.OrInfinite(),
+            AdminKubeconfig = _ => KubeconfigPath,
+            WaitingFor = WaitingFor,
+        };
         return LocalPod.OpenAsync(Api, program, settings, cancellationToken);
     }
 }

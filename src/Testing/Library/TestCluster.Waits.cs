@@ -95,6 +95,7 @@ public sealed partial class TestCluster
     {
         var limit = timeout ?? Options.WaitTimeout;
         if (limit != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThan(limit, TimeSpan.Zero, nameof(timeout));
+        WaitingFor?.Invoke($"{wait.Selection} {wait.Goal}");
         if (await wait.RunAsync(Api, limit, cancellationToken).ConfigureAwait(false)) return wait.Objects;
         throw new TimeoutException(await new WaitReport(Api, wait).WriteAsync(limit, cancellationToken).ConfigureAwait(false), wait.Error);
     }

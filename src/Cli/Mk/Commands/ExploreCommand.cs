@@ -43,6 +43,7 @@ internal static class ExploreCommand
     /// <summary>The reports are written even if the terminal is gone, and the result is printed even if they cannot be written.</summary>
     private static async Task PrintAsync(SearchReport report, ReportFolder folder)
     {
+        bool hasFindingsFile;
         try
         {
             if (report.HasResult)
@@ -51,11 +52,13 @@ internal static class ExploreCommand
         }
         finally
         {
-            folder.Write(report);
+            hasFindingsFile = folder.Write(report);
         }
 
         var output = report.Error is null ? Console.Out : Console.Error;
         await output.WriteLineAsync($"\nReports: {folder.Page} and {folder.JUnit}");
+        if (hasFindingsFile && report.ExitCode == 1)
+            await output.WriteLineAsync($"To accept a known finding, copy its entry from {folder.Findings} to a file for --accept.");
         if (report.Error is not null && report.Count(Verdict.Passed) > 0)
             await output.WriteLineAsync("To continue the search, run the same command with --resume.");
     }

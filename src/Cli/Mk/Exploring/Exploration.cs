@@ -24,6 +24,8 @@ internal sealed record ExploreInput(LocalProgram Program, TestClusterOptions Clu
 
     public bool Resumes { get; init; }
 
+    public SearchGate Gate { get; init; } = new([]);
+
     public IEnumerable<Manifest> Manifests =>
         [.. Install, .. From?.Install ?? [], .. Steps.OfType<ManifestStep>().SelectMany(step => step.File.Objects)];
 }
@@ -79,15 +81,20 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
     private async Task<ExploreResult> SearchAsync(CancellationToken cancellationToken)
     {
         var passed = ProgressFile.Open(folder.Progress, InputDigest.Of(input), input.Resumes, Notice);
-        var installer = new Installer(input, progress.Line, Notice);
-        var installed =
-            await new Repeater(Notice).RunAsync("the install", () => installer.RunAsync(cancellationToken), _ => 1, cancellationToken);
+        var waits = new WaitNotices(lines => progress.Lines(lines.Select(line => $"  {line}")), _secrets, time);
+        var installed = await InstallAsync(waits, cancellationToken);
         await using var cluster = installed.Cluster;
         List<string> names = [.. installed.Steps.Select(step => _secrets.Hide(step.Description))];
         foreach (var (index, name) in names.Index()) progress.Line($"Step {index + 1}: {name}");
         var options = input.Options with
         {
-            Progress = Show,
+            Progress = step =>
+            {
+                waits.RecordOutput();
+                Show(step);
+            },
+            Waits = waits,
+            Accepts = input.Gate.Entries is [] ? null : input.Gate.Accepts,
             Notice = Notice,
             Secrets = _secrets,
             Wording = new Wording(ExploreFlags.NameOf, "To repeat it", fault => input.Repeat.For(fault, _secrets.Hide)),
@@ -97,8 +104,25 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
             Passing = passed.Add,
             Began = soFar => _soFar = soFar,
         };
-        return await cluster.ExploreAsync(installed.Operator, (run, stop) => Scenario.RunAsync(installed.Steps, run, stop), options,
+        var result = await cluster.ExploreAsync(installed.Operator, (run, stop) => Scenario.RunAsync(installed.Steps, run, stop), options,
             cancellationToken);
+        NoticeUnusedEntries(result);
+        return result;
+    }
+
+    private async Task<Installed> InstallAsync(WaitNotices waits, CancellationToken cancellationToken)
+    {
+        using var waiter = waits.Follow("The install", "its cluster to start");
+        var installer = new Installer(input, progress.Line, Notice, waiter.WaitFor);
+        return await new Repeater(Notice).RunAsync("the install", () => installer.RunAsync(cancellationToken), _ => 1, cancellationToken);
+    }
+
+    /// <summary>Only a search of all faults can tell that a known finding is gone.</summary>
+    private void NoticeUnusedEntries(ExploreResult result)
+    {
+        if (input.Options is not { Shard: null, Skip: [], MoreOnly: [] }) return;
+        foreach (var entry in input.Gate.Unused(result))
+            Notice($"This accepted finding did not occur. If it is fixed, remove its entry: {entry}");
     }
 
     private void Show(SearchProgress step)

@@ -49,6 +49,7 @@ internal sealed class ExploreFlags
             $"how long the operator's start, the scenario and coming to rest may each take (default {Usual.Timeout.TotalMinutes}m)"),
         _pool = Flag<string?>("--load-balancer-pool", "CIDR", "addresses for LoadBalancer Services, which otherwise stay pending"),
         _gpus = Flag<string?>(SimulatedGpus.Flag, "GPUS", "GPUs of each node, such as 8 or count=8,model=A100,memory=80Gi,linked=4"),
+        _accept = Flag<string?>("--accept", "FILE", "do not fail for the known findings in this file"),
         _output = Flag<string?>("--output-dir", "DIR", "where to write report.html and junit.xml (default mk-explore)");
     private readonly Option<int?>
         _parallelism = Flag<int?>("--parallelism", "N", $"how many operators may run at once (default {Usual.Parallelism})"),
@@ -66,13 +67,13 @@ internal sealed class ExploreFlags
         Add(_files, _kustomizations, _scenario, _command, _check, _workload);
         _program.AddTo(command);
         Add(_fromFiles, _fromKustomizations, _fromProgram);
-        Add(_only, _skip, _shard, _resume, _ignore, _patience, _quiet, _timeout, _parallelism);
+        Add(_only, _skip, _shard, _resume, _ignore, _accept, _patience, _quiet, _timeout, _parallelism);
         Add(_nodes, _gpus, _podRules, _pool, _gates, _certManager, _output);
 
         void Add(params Option[] options) => Array.ForEach(options, command.Options.Add);
     }
 
-    public ReportFolder Output(ParseResult result) => new(result.GetValue(_output) ?? "mk-explore");
+    public ReportFolder Output(ParseResult result) => new(result.GetValue(_output) ?? "mk-explore", result.GetValue(_accept));
 
     public bool Resumes(ParseResult result) => result.GetValue(_resume);
 
@@ -91,6 +92,9 @@ internal sealed class ExploreFlags
                 ?? throw Words.Mistake(result, "must specify one of -f and -k"),
             PodRules = [.. Values(result, _podRules).Select(file => (file, ManifestSources.ReadText(file)))],
             Resumes = Resumes(result),
+            Gate = result.GetValue(_accept) is ""
+                ? throw new CommandException($"{_accept.Name} must not be empty")
+                : SearchGate.Of(result.GetValue(_accept)),
         };
         return input with { From = await FromAsync(result, input, reader, cancellationToken) };
     }

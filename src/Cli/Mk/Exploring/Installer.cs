@@ -11,7 +11,7 @@ internal sealed record Installed(TestCluster Cluster, TestOperator Operator, IRe
 internal sealed record InstalledRelease(InstallPlan Plan, TestOperator Operator);
 
 /// <summary>Starts the cluster of which each run gets a copy, and installs the operator's manifests in it.</summary>
-internal sealed class Installer(ExploreInput input, Action<string> say, Action<string> notice)
+internal sealed class Installer(ExploreInput input, Action<string> say, Action<string> notice, Action<string> waitingFor)
 {
     private string? Namespace => input.Program.Namespace;
 
@@ -51,6 +51,8 @@ internal sealed class Installer(ExploreInput input, Action<string> say, Action<s
         CancellationToken cancellationToken)
     {
         say($"Installing {Report.Count(release.Install.Count, "object")}{which}");
+        waitingFor("the manifests to be applied");
+        cluster.WaitingFor = waitingFor;
         var plan = InstallPlan.For(await cluster.SortAsync(release.Install, cancellationToken), Namespace);
         var unknown = await cluster.InstallAsync(plan, Namespace, cancellationToken);
         Notice("Left out, because nothing defines their kinds", unknown);
@@ -79,8 +81,9 @@ internal sealed class Installer(ExploreInput input, Action<string> say, Action<s
         List<IScenarioStep> steps = plan.Deferred is [] ? [] : [new ManifestStep(new("the rest of the install", plan.Deferred), Namespace)];
         foreach (var step in input.Steps)
         {
-            steps.Add(step is not ManifestStep { File: var file } ? step
-                : new ManifestStep(file with { Objects = await cluster.SortAsync(file.Objects, cancellationToken) }));
+            // Sorting also finds the objects that cannot be decoded.
+            var sorted = step is ManifestStep manifests ? await cluster.SortAsync(manifests.File.Objects, cancellationToken) : [];
+            steps.Add(step is ManifestStep { Deletes: true, File: var file } ? new ManifestStep(file with { Objects = sorted }) : step);
         }
 
         return steps;

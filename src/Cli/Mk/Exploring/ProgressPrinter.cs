@@ -21,6 +21,9 @@ internal sealed class ProgressPrinter(TextWriter output, bool isTerminal, TimePr
 
     public void Line(string text) => Draw(TerminalText.Line(text) + "\n");
 
+    /// <summary>Prints lines that no other line may come between.</summary>
+    public void Lines(IEnumerable<string> lines) => Draw(string.Concat(lines.Select(line => TerminalText.Line(line) + "\n")));
+
     public void Show(SearchProgress progress)
     {
         if (progress.Total == 0) return;

@@ -18,7 +18,7 @@ internal sealed partial record RepeatLine(string Command, IReadOnlyList<(string 
     public string For(string fault, Func<string, string> hide) => string.Join(' ',
     [
         Command, "explore",
-        .. Options.Where(option => option.Name is not ("--only" or "--skip" or "--shard" or "--resume" or "--output-dir"))
+        .. Options.Where(option => option.Name is not ("--only" or "--skip" or "--shard" or "--resume" or "--output-dir" or "--accept"))
             .Select(option => option is ("--scenario" or "--scenario-command" or "--check" or "--answer" or "--from-program", { } line)
                 ? Format((option.Name, WithoutSecrets(line, hide)))
                 : Format(option)),

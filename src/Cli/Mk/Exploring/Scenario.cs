@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing;
 using MiniKube.Testing.Local;
+using MiniKube.Testing.Objects;
 
 namespace MiniKube.Cli.Mk.Exploring;
 
@@ -22,7 +23,34 @@ internal sealed record ManifestStep(ManifestFile File, string? Namespace = null)
 
     public Task RunAsync(TestCluster cluster, CancellationToken cancellationToken) => Deletes
         ? cluster.DeleteAllAsync(File.Objects, cancellationToken)
-        : cluster.ApplyAllAsync(File.Objects, Namespace, cancellationToken);
+        : ApplyAsync(cluster, cancellationToken);
+
+    /// <summary>Applies the objects in the order of the file, as kubectl does. Unlike kubectl, it registers webhooks last, and tries a
+    /// refused object again after the others, because it may need one of them.</summary>
+    private async Task ApplyAsync(TestCluster cluster, CancellationToken cancellationToken)
+    {
+        for (var open = File.Objects.OrderBy(RegistersServer).ToList(); open.Count > 0;)
+        {
+            List<(Manifest Object, TestClusterException Error)> refused = [];
+            foreach (var manifest in open)
+            {
+                try
+                {
+                    await cluster.ApplyAllAsync([manifest], Namespace, cancellationToken);
+                }
+                catch (TestClusterException e)
+                {
+                    refused.Add((manifest, e));
+                }
+            }
+
+            if (refused.Count == open.Count) throw refused[0].Error;
+            open = refused.ConvertAll(item => item.Object);
+        }
+    }
+
+    private static bool RegistersServer(Manifest manifest) =>
+        manifest.Kind is "APIService" or "MutatingWebhookConfiguration" or "ValidatingWebhookConfiguration";
 }
 
 /// <summary>What a user does in each run.</summary>

@@ -18,7 +18,7 @@ internal sealed record RehearsalGate(Harm? FailOn, IReadOnlyList<AcceptedFinding
     /// <exception cref="CommandException">A harm is unknown, or the file is malformed.</exception>
     public static RehearsalGate Of(string? failOn, string? file)
     {
-        var accepted = file is null ? [] : AcceptedFindings.Read(file, [WorkloadMember, WeaknessMember, HarmMember]);
+        var accepted = file is null ? [] : AcceptedFindings.Read(file, AcceptedFindings.OfRehearsal);
         if (accepted.Find(entry => Parse(entry.Members[HarmMember]) is null) is { } wrong)
             throw new CommandException($"{file}: the harm \"{wrong.Members[HarmMember]}\" is not one of {string.Join(", ", Harms)}");
         if (failOn is null) return Default with { Accepted = accepted };

@@ -50,14 +50,23 @@ internal sealed partial record Experiment(TestCluster Template, TestOperator Ope
     public IEnumerable<string> Noise => Expected!.Noise.Select(noisy => noisy.ToString()).Order(StringComparer.Ordinal).Concat(
         Pauses.SelectMany((pause, i) => pause.Noise.Except(Expected.Noise).Select(noisy => AfterStep(i) + noisy)));
 
+    public Symptoms Symptoms { get; init; } = new([], []);
+
     /// <summary>A wrong state between two steps is reported only if the end is right.</summary>
-    public Failure? FailureOf(Outcome run) => Different(Expected?.DifferencesOf(run.State), "") ?? run.Failure
-        ?? Pauses.Zip(run.Pauses, (expected, pause) => expected.DifferencesOf(pause.State))
-            .Select((lines, i) => Different(lines, AfterStep(i)))
-            .FirstOrDefault(failure => failure is not null)
-        ?? (Expected is not null && run.Disruptions.ExceptBy(UsualDisruptions, own => own.Key).ToList() is [_, ..] more
-            ? new(FindingKind.DisruptiveUpgrade, string.Join('\n', more.Select(own => own.Text)))
-            : null);
+    public Failure? FailureOf(Outcome run) => FailuresOf(run).FirstOrDefault();
+
+    /// <summary>Describes all that has gone wrong in a run, including what its first failure hides.</summary>
+    public List<Symptom> SymptomsOf(Trial trial, Outcome run)
+    {
+        var failures = FailuresOf(run).ToLookup(failure => failure.Problem.StartsWith("after step ", StringComparison.Ordinal));
+        var lasting = failures[false].SelectMany(Symptoms.Describe).Distinct().ToList();
+        var transient = failures[true].SelectMany(Symptoms.Describe).Except(lasting).Select(damage => Symptom.Transient + damage);
+        return [.. lasting.Concat(transient).Select(damage => new Symptom(trial.Kind, damage))];
+    }
+
+    /// <summary>Whether a run has failed, and known findings cover all its damage.</summary>
+    public bool IsAccepted(Trial trial, Outcome run) =>
+        Options.Accepts is { } accepts && SymptomsOf(trial, run) is [_, ..] symptoms && symptoms.All(accepts);
 
     /// <summary>Equal for failed runs that are reported together. The same damage in another namespace is the same bug. Only a difference
     /// has no details that vary between runs.</summary>
@@ -65,10 +74,24 @@ internal sealed partial record Experiment(TestCluster Template, TestOperator Ope
     {
         var (kind, problem) = FailureOf(run)!;
         var namespaces = Pauses.Append(Expected).SelectMany(good => good?.State.Objects ?? []).Select(item => item.Namespace).ToHashSet();
-        var lines = Word().Replace(problem, word => namespaces.Contains(word.Value) ? "*" : word.Value).Split('\n');
+        var lines = Word().Replace(KeptValues.WithoutValues(problem), word => namespaces.Contains(word.Value) ? "*" : word.Value)
+            .Split('\n');
         return $"{kind} " + (kind is FindingKind.DifferentState or FindingKind.DisruptiveUpgrade
             ? string.Join('\n', lines.Distinct().Order(StringComparer.Ordinal))
             : string.Concat(lines.Take(kind == FindingKind.NeverAtRest ? 2 : 1).SelectMany(line => line).Where(char.IsLetter)));
+    }
+
+    private IEnumerable<Failure> FailuresOf(Outcome run)
+    {
+        if (Different(Expected?.DifferencesOf(run.State), "") is { } atEnd) yield return atEnd;
+        if (run.Failure is { } failure) yield return failure;
+        for (var step = 0; step < Math.Min(Pauses.Count, run.Pauses.Count); step++)
+        {
+            if (Different(Pauses[step].DifferencesOf(run.Pauses[step].State), AfterStep(step)) is { } afterStep) yield return afterStep;
+        }
+
+        if (Expected is not null && run.Disruptions.ExceptBy(UsualDisruptions, own => own.Key).ToList() is [_, ..] more)
+            yield return new(FindingKind.DisruptiveUpgrade, string.Join('\n', more.Select(own => own.Text)));
     }
 
     [GeneratedRegex("[A-Za-z0-9-]+")]
@@ -87,7 +110,16 @@ internal sealed record Failure(FindingKind Kind, string Problem)
     public bool Resembles(Failure other) => Kind != FindingKind.DifferentState || Objects().Intersect(other.Objects()).Any();
 
     /// <summary>Each difference begins with the resource and the name.</summary>
+    public static string ObjectOf(string difference) => string.Join(' ', difference.Split(' ').Take(2)).TrimEnd(':');
+
+    /// <summary>Says what to do about an operator that keeps writing. It is empty for other failures.</summary>
+    public string Advice(Wording wording) =>
+        Kind != FindingKind.NeverAtRest || Problem.StartsWith("the operator ", StringComparison.Ordinal)
+        ? ""
+        : "An operator must not write when nothing has changed, because each write wakes it again. If the writes are intended, leave "
+            + $"the object out with {wording.Option(nameof(ExploreOptions.Ignore))}.";
+
     private IEnumerable<string> Objects() => Problem.Split('\n')
         .Select(line => line.StartsWith("after step ", StringComparison.Ordinal) ? line.Split(": ", 2)[^1] : line)
-        .Select(line => string.Join(' ', line.Split(' ').Take(2)).TrimEnd(':'));
+        .Select(ObjectOf);
 }

@@ -6,7 +6,9 @@ using MiniKube.Testing.Connecting;
 namespace MiniKube.Testing.Exploring;
 
 /// <param name="Sequence">That of the last write that has changed something.</param>
-internal sealed record Rest(bool AtRest, long Sequence, string? Message);
+/// <param name="Repeats">Counts the writes during the wait that changed only a time, and therefore did not prevent rest.</param>
+/// <param name="BusySeconds">For how long a request was in flight.</param>
+internal sealed record Rest(bool AtRest, long Sequence, string? Message, Dictionary<string, int>? Repeats = null, double BusySeconds = 0);
 
 /// <summary>How a user has listed and watched a resource.</summary>
 internal sealed record Reads(string Resource, long Lists, long Watches, int OpenWatches, bool AcceptsStale, bool StreamsLists);
@@ -76,6 +78,10 @@ internal sealed class Observer(ApiConnection api, IReadOnlyList<string> ignore)
     public async Task<History> HistoryAsync(IReadOnlyList<string> randomNames, long after, CancellationToken cancellationToken) =>
         Read<History>(await PostAsync("history", new() { ["randomNames"] = Texts(randomNames), ["after"] = after }, cancellationToken));
 
+    /// <summary>Returns all values that Secrets have had, in Base64.</summary>
+    public async Task<List<string>> SecretsAsync(CancellationToken cancellationToken) =>
+        Read<History>(await PostAsync("history", new() { ["onlySecrets"] = true }, cancellationToken)).Secrets;
+
     /// <returns>The URLs of the webhooks that have been called in this cluster, and have never answered.</returns>
     public async Task<List<string>> SetOperatorAsync(string user, bool isDown, IReadOnlyList<string> deadWebhooks,
         CancellationToken cancellationToken)
@@ -85,6 +91,10 @@ internal sealed class Observer(ApiConnection api, IReadOnlyList<string> ignore)
     }
 
     public async Task<Usage> UsageAsync(CancellationToken cancellationToken) => Read<Usage>(await GetAsync("operator", cancellationToken));
+
+    /// <summary>The operator's gets and lists. Each has the sequence number of the last write before it.</summary>
+    public async Task<List<Write>> OperatorReadsAsync(CancellationToken cancellationToken) =>
+        Items<Write>(await GetAsync("operator-reads", cancellationToken));
 
     /// <summary>Without heartbeats.</summary>
     public async Task<List<Write>> WritesAsync(long after, CancellationToken cancellationToken) =>

@@ -36,6 +36,12 @@ internal sealed record Outcome(string User, bool Fired, State? State, Failure? F
 
     public IReadOnlyList<string> DeadWebhooks { get; init; } = [];
 
+    /// <summary>The operator's gets and lists. Only the runs without faults have them.</summary>
+    public IReadOnlyList<Write> ReadRequests { get; init; } = [];
+
+    /// <summary>The names of the answers that got no call. Only the runs without faults have them.</summary>
+    public IReadOnlyList<string> UncalledAnswers { get; init; } = [];
+
     public IReadOnlyList<SavedKey> Keys { get; init; } = [];
 
     public IReadOnlyList<Remark> Remarks { get; init; } = [];
@@ -47,6 +53,9 @@ internal sealed record Outcome(string User, bool Fired, State? State, Failure? F
 
     /// <summary>The write that the fault has hit, or at which it began. Null if the fault follows the scenario.</summary>
     public Write? Hit { get; init; }
+
+    /// <summary>Whether the fault has dropped the response to <see cref="Hit"/>, so the operator took that write for a failure.</summary>
+    public bool HasLostResponse { get; init; }
 
     /// <summary>Empty for a run with a fault in which all went well.</summary>
     public RunRecord Record { get; init; } = RunRecord.Empty;

@@ -1,6 +1,7 @@
 namespace MiniKube.Testing.Exploring;
 
-/// <summary>A write of the operator or the scenario, described so that another run can recognize it.</summary>
+/// <summary>A write of the operator or the scenario, or a read of the operator, described so that another run can recognize it.
+/// </summary>
 /// <param name="Name">A final <c>*</c> stands for any text. Null if the name differs between runs; so is the namespace.</param>
 internal sealed record Point(string User, bool IsStep, string Verb, string Resource, string Subresource, string? Namespace, string? Name)
 {
@@ -16,6 +17,14 @@ internal sealed record Point(string User, bool IsStep, string Verb, string Resou
 
     /// <summary>Whether it comes before the scenario.</summary>
     public bool IsOfStart { get; init; }
+
+    public bool IsRead => Verb is "get" or "list";
+
+    /// <summary>As in <c>update widgets.example.com/status</c>.</summary>
+    public string WithoutNames => $"{(IsStep ? "the scenario's " : "")}{Verb} {$"{Resource}/{Subresource}".TrimEnd('/')}";
+
+    /// <summary>The journal gives a Namespace its own name as its namespace, which a fault must not name.</summary>
+    private string? Scope => Resource == "namespaces" ? null : OrAny(Namespace);
 
     public Point ByNumber() => this with { Content = null, Ordinal = Number };
 
@@ -33,13 +42,12 @@ internal sealed record Point(string User, bool IsStep, string Verb, string Resou
 
     /// <summary>Makes a fault start at this write.</summary>
     public Fault Starts(Fault fault) => fault
-        .AtWrite(Ordinal, Verb, $"{Resource}/{Subresource}", OrAny(Name), OrAny(Namespace), IsStep ? User : null).CountingOnlyChanges();
+        .AtWrite(Ordinal, Verb, $"{Resource}/{Subresource}", OrAny(Name), Scope, IsStep ? User : null).CountingOnlyChanges();
 
     /// <summary>Makes a fault hit only writes like this one.</summary>
-    public Fault IsHitBy(Fault fault) => fault.On($"{Resource}/{Subresource}", OrAny(Name), OrAny(Namespace)).ForVerbs(Verb);
+    public Fault IsHitBy(Fault fault) => fault.On($"{Resource}/{Subresource}", OrAny(Name), Scope).ForVerbs(Verb);
 
-    public override string ToString() => $"{(IsStep ? "the scenario's " : "")}{Verb} {$"{Resource}/{Subresource}".TrimEnd('/')} "
-        + $"{Namespace ?? "*"}/{Name ?? "*"}".Trim('/')
+    public override string ToString() => $"{WithoutNames} {$"{Namespace ?? "*"}/{Name ?? "*"}".Trim('/')}".TrimEnd()
         + (Number > 1 ? FormattableString.Invariant($" #{Number}{(Content is null ? "" : $" ({Content})")}") : "");
 
     private static string? OrAny(string? selector) => selector is "" ? null : selector;

@@ -35,6 +35,9 @@ internal enum Verdict
 
     /// <summary>The search has ended before this run.</summary>
     NotRun,
+
+    /// <summary>The run failed in a way that the user has accepted as known.</summary>
+    Accepted,
 }
 
 /// <summary>Sent when a batch of runs begins, with <paramref name="Done"/> 0, and after each run. A phase can have several batches.
@@ -45,7 +48,7 @@ internal sealed record SearchProgress(SearchPhase Phase, int Done, int Total, st
 
 /// <summary>What has become of one fault.</summary>
 /// <param name="Duration">That of its last run before the confirmation.</param>
-/// <param name="Finding">Null unless it has failed or is suspect.</param>
+/// <param name="Finding">Null unless it has failed, is suspect or is accepted.</param>
 internal sealed record FaultResult(string Name, Verdict Verdict, TimeSpan Duration, Finding? Finding = null);
 
 /// <summary>How messages name the options of a search.</summary>

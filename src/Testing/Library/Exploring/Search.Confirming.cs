@@ -54,6 +54,9 @@ internal sealed partial class Search
             {
                 var (first, second) = (FailureOf(run.Outcome!)!, patient.FailureOf(again));
                 if (isSettled[i] || !again.Fired || second?.Kind != first.Kind) continue;
+
+                // Known damage does not confirm the rest of the first run's damage.
+                if (patient.IsAccepted(run.Trial, again)) continue;
                 (confirmed[i], isSettled[i]) = (run with { Outcome = again }, second.Resembles(first));
             }
         }
@@ -83,10 +86,12 @@ internal sealed partial class Search
         return new(failure.Kind, failure.Problem, names, Excerpts.OfWrites(outcome), Excerpts.OfLog(outcome.Record))
         {
             BadRun = outcome.Record,
-            Note = failure.Kind != FindingKind.DifferentState || !isConfirmed ? ""
+            Symptoms = [.. group.Append(shown).SelectMany(run => _experiment.SymptomsOf(run.Trial, run.Outcome!)).Distinct()],
+            Note = failure.Kind != FindingKind.DifferentState || !isConfirmed ? failure.Advice(Options.Wording)
                 : FormattableString.Invariant($"The difference lasted at least {seconds:0.#} s. ")
                 + $"If the operator repairs it on a longer timer, raise {Options.Wording.Option(nameof(Options.Patience))}.",
             Wording = Options.Wording,
+            Accepts = Options.Accepts,
         };
     }
 }

@@ -27,7 +27,8 @@ internal sealed partial class Search
             var again = Options.UpgradeStep is null ? _experiment : _experiment with { Expected = null };
             var second = await RecordAsync(2, again, cancellationToken);
             if (first.Failure?.Kind != second.Failure?.Kind) throw FailsWithoutFaults(first.Failure is null ? second : first);
-            _reference = first;
+            _reference = first with { UncalledAnswers = [.. first.UncalledAnswers.Intersect(second.UncalledAnswers)] };
+            _experiment = _experiment with { Symptoms = Symptoms.Of(first) };
             JudgeUpgrade(first, second);
             if (first.Failure is not null) return (first, second);
             var pairs = second.Pauses.Zip(first.Pauses, (own, other) => (Own: own.State, Other: other.State))
@@ -60,8 +61,8 @@ internal sealed partial class Search
         return run.Failure is null || isOfUpgrade ? run : throw FailsWithoutFaults(run);
     }
 
-    private static TestClusterException FailsWithoutFaults(Outcome run) =>
-        run.Error($"{Report.Title(run.Failure!.Kind)} even without faults: {run.Failure.Problem}");
+    private TestClusterException FailsWithoutFaults(Outcome run) => run.Error(
+        $"{Report.Title(run.Failure!.Kind)} even without faults: {run.Failure.Problem}\n{run.Failure.Advice(Options.Wording)}".TrimEnd());
 
     private void Expect(Outcome first)
     {

@@ -23,7 +23,7 @@ internal sealed partial class Search(Experiment experiment)
 
     private ExploreOptions Options => _experiment.Options;
 
-    private List<Attempt> Suspects => [.. _runs.Where(HasFailed)];
+    private List<Attempt> Suspects => [.. _runs.Where(run => HasFailed(run) && !IsAccepted(run))];
 
     public async Task<ExploreResult> RunAsync(CancellationToken cancellationToken)
     {
@@ -83,6 +83,9 @@ internal sealed partial class Search(Experiment experiment)
         .Select(run => FailureOf(run.Outcome!)?.Problem).OfType<string>().Distinct();
 
     private Failure? FailureOf(Outcome run) => _experiment.FailureOf(run);
+
+    /// <summary>An accepted run is not repeated. So only the runs with other faults or other damage can confirm a new finding.</summary>
+    private bool IsAccepted(Attempt run) => run.Outcome is { Fired: true } outcome && _experiment.IsAccepted(run.Trial, outcome);
 
     private bool HasFailed(Attempt run) => run.Outcome is { Fired: true } outcome && FailureOf(outcome) is not null;
 }

@@ -11,6 +11,9 @@ internal sealed record ObjectState(string Resource, string Namespace, string Nam
 
     public ObjectIdentity? Identity { get; init; }
 
+    /// <summary>The fields that have lost their first value in this run.</summary>
+    public IReadOnlyList<Rewrite>? Rewrites { get; init; }
+
     /// <summary>Whether a field records a phase that is over, and that the other object never entered. A late operator may skip one.
     /// </summary>
     public bool IsSkippedBy(ObjectState other, string path) => EndedPhases?.Select(type => $"status.conditions[{type}].")
@@ -19,7 +22,7 @@ internal sealed record ObjectState(string Resource, string Namespace, string Nam
 
 /// <summary>What tells an object from others in its own cluster.</summary>
 /// <param name="Name">Without masks.</param>
-/// <param name="Owner">The UID of its controller, or null.</param>
+/// <param name="Owner">The UID of its controller, or else of a pod that owns it, or null.</param>
 internal sealed record ObjectIdentity(string Uid, string Name, string? Owner);
 
 /// <summary>What takes the place of a UID in a comparison.</summary>
@@ -127,7 +130,7 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
         string Word(string text) => string.Concat(text.Skip(start).TakeWhile(char.IsAsciiLetterOrDigit));
     }
 
-    private static bool IsNoise(IReadOnlySet<NoisyField> noise, string id, string path) => noise.Contains(new(id, path))
+    public static bool IsNoise(IReadOnlySet<NoisyField> noise, string id, string path) => noise.Contains(new(id, path))
         || noise.Any(field => field.Id == id && field.Path.EndsWith('*') && path.StartsWith(field.Path[..^1], StringComparison.Ordinal));
 
     /// <summary>Objects with one generated name are compared in the order of their creation.</summary>

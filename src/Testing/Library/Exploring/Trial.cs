@@ -34,7 +34,8 @@ internal sealed record Trial(string Name, Point Point, Handling Handling, Fault?
     /// <summary>Whether another trial has the same effect. It then runs only if it is asked for by name.</summary>
     public bool IsRedundant { get; init; }
 
-    /// <summary>An earlier point, after which the write to hit is the next one that matches. Null to count the matching writes.</summary>
+    /// <summary>An earlier point, after which the request to hit is the next one that matches. If it is null, matching writes are counted,
+    /// or the first matching read is hit.</summary>
     public Point? After { get; init; }
 
     /// <summary>The index of the scenario's pause through which the fault lasts, or null.</summary>
@@ -48,6 +49,12 @@ internal sealed record Trial(string Name, Point Point, Handling Handling, Fault?
 
     /// <summary>The name without what depends on timing. Like writes to one object share it.</summary>
     public string Family => Name.Replace(Point.ToString(), (Point with { Number = 1 }).ToString(), StringComparison.Ordinal);
+
+    /// <summary>The name without the names of objects. A fault of watches also loses its point, because a bug that it shows at one point
+    /// shows at its neighbours by chance.</summary>
+    public string Kind => Resource is not null && !MissesEdit
+        ? Name.Split(" from ")[0]
+        : Name.Replace(Point.ToString(), Point.WithoutNames, StringComparison.Ordinal);
 
     /// <summary>Finds this trial in another search, in which its write may have another number.</summary>
     public string Key => FormattableString.Invariant($"{Family} {Point.Content} {Point.Ordinal}");
@@ -75,9 +82,10 @@ internal sealed record Trial(string Name, Point Point, Handling Handling, Fault?
     public JsonObject ToJson(string user)
     {
         var hitsWrite = !Point.IsStep && Resource is null;
-        var trigger = After ?? Point;
-        var body = trigger.Starts(hitsWrite ? Point.IsHitBy(Fault!) : Fault!).ToJson(user);
-        (body["allowUnserved"], body["atContent"], body["content"]) = (true, trigger.Content, hitsWrite ? Point.Content : null);
+        var trigger = After ?? (Point.IsRead ? null : Point);
+        var fault = hitsWrite ? Point.IsHitBy(Fault!) : Fault!;
+        var body = (trigger?.Starts(fault) ?? fault).ToJson(user);
+        (body["allowUnserved"], body["atContent"], body["content"]) = (true, trigger?.Content, hitsWrite ? Point.Content : null);
         return body;
     }
 }

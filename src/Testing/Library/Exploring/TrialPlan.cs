@@ -3,7 +3,7 @@ namespace MiniKube.Testing.Exploring;
 /// <summary>Derives the runs with faults from two runs without.</summary>
 /// <param name="reference">Provides the points.</param>
 /// <param name="second">Shows which names are the same in each run.</param>
-internal sealed class TrialPlan(Outcome reference, Outcome second)
+internal sealed partial class TrialPlan(Outcome reference, Outcome second)
 {
     private const int GeneratedLength = 5;
 
@@ -39,7 +39,8 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
             .Select(w => (Write: w, Point: PointOf(w))).ToList();
         var trials = reference.UpgradeStart is not null
             ? points.Where(p => !p.Point.IsStep).Select(p => Crash(p.Point))
-            : points.SelectMany((p, i) => OfRequests(p.Write, p.Point, i > 0 ? points[i - 1] : null)).Concat(OfWatches(points));
+            : points.SelectMany((p, i) => OfRequests(p.Write, p.Point, i > 0 ? points[i - 1] : null))
+                .Concat(OfReads(points)).Concat(OfWatches(points));
         return trials.DistinctBy(trial => trial.Name);
     }
 
@@ -151,16 +152,22 @@ internal sealed class TrialPlan(Outcome reference, Outcome second)
     private bool Changes(string resource, Write from, Write? until) => _changes.Exists(write =>
         write.Resource == resource && write.Sequence >= from.Sequence && write.Sequence < (until?.Sequence ?? long.MaxValue));
 
+    /// <summary>The ways to describe a request, from the most exact to the one without names.</summary>
+    private Point[] DescriptionsOf(Write request)
+    {
+        var name = _changes.Exists(w => w.GeneratedName && (w.Resource, w.Name) == (request.Resource, request.Name))
+            ? $"{request.Name[..^GeneratedLength]}*"
+            : request.Name;
+        var point = new Point(request.User, request.User != reference.User, request.Verb, request.Resource, request.Subresource,
+            request.Namespace, name);
+        var unnamed = point with { Name = null };
+        return [point, unnamed, point with { Namespace = null }, unnamed with { Namespace = null }];
+    }
+
     private Point PointOf(Write write)
     {
-        var name = _changes.Exists(w => w.GeneratedName && (w.Resource, w.Name) == (write.Resource, write.Name))
-            ? $"{write.Name[..^GeneratedLength]}*"
-            : write.Name;
-        var point = new Point(write.User, write.User != reference.User, write.Verb, write.Resource, write.Subresource, write.Namespace,
-            name);
-        var unnamed = point with { Name = null };
-        Point[] candidates = [point, unnamed, point with { Namespace = null }, unnamed with { Namespace = null }];
-        var repeated = Array.Find(candidates, candidate => second.SearchedWrites.Any(candidate.Matches)) ?? point;
+        var candidates = DescriptionsOf(write);
+        var repeated = Array.Find(candidates, candidate => second.SearchedWrites.Any(candidate.Matches)) ?? candidates[0];
         repeated = repeated with { Number = Count(repeated), IsOfStart = write.Sequence <= reference.ScenarioStart };
         var exact = repeated with { Content = write.Content };
         return second.SearchedWrites.Any(exact.Matches) ? exact with { Ordinal = Count(exact) } : repeated.ByNumber();

@@ -15,6 +15,7 @@ internal sealed class CallRelay : IAsyncDisposable
 
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
     private readonly CancellationTokenSource _end = new();
+    private readonly FailedLookups _lookups = new();
     private readonly PodSession _session;
     private readonly Action<FailedCall> _failed;
     private readonly Task _accepting;
@@ -89,7 +90,7 @@ internal sealed class CallRelay : IAsyncDisposable
     private async Task LookUpAsync(NetworkStream client, string name, CancellationToken cancellationToken)
     {
         var result = await _session.RouteAsync(new JsonObject { ["name"] = name }, cancellationToken).ConfigureAwait(false);
-        if (result["called"] is { } called) _failed(new(called.Text()));
+        if (result["addresses"] is null && _lookups.Add(name, result["called"]?.Text()) is { } failure) _failed(failure);
         var line = string.Join(' ', result.Elements("addresses").Select(address => address.Text()));
         await client.WriteAsync(Encoding.ASCII.GetBytes($"{line}\n"), cancellationToken).ConfigureAwait(false);
     }
@@ -105,6 +106,7 @@ internal sealed class CallRelay : IAsyncDisposable
         if (server is not NetworkStream connected)
         {
             if (route["called"] is { } called) _failed(new(called.Text(), port, localPort));
+            else if (localPort is null) _failed(new(address, port) { IsOutside = true });
             return;
         }
 
@@ -118,4 +120,8 @@ internal sealed class CallRelay : IAsyncDisposable
 /// <param name="Called">Such as <c>service/db</c>.</param>
 /// <param name="Port">Null for a lookup.</param>
 /// <param name="LocalPort">The port of the answer that should have taken the call, or null if there is no such answer.</param>
-internal sealed record FailedCall(string Called, int? Port = null, int? LocalPort = null);
+internal sealed record FailedCall(string Called, int? Port = null, int? LocalPort = null)
+{
+    /// <summary>Whether it names a host or an address outside the cluster, for which no answer can be given.</summary>
+    public bool IsOutside { get; init; }
+}

@@ -35,6 +35,13 @@ internal sealed partial class LocalPod
 
     private string AnswerOption => _program.IsFromCommandLine ? "--answer" : "LocalProgram.Answers";
 
+    /// <summary>Returns the names of the answers that have got no call.</summary>
+    public async Task<List<string>> UncalledAnswersAsync(CancellationToken cancellationToken)
+    {
+        var ports = _answers.Count == 0 ? [] : await _session!.UncalledPortsAsync(cancellationToken).ConfigureAwait(false);
+        return [.. _answers.Where(answer => ports.Contains(answer.Port)).Select(answer => answer.Name)];
+    }
+
     /// <summary>Chooses who gets the output of the answers' programs, from their start on. Only the first call counts. By default, it is
     /// the receiver of the first instance's output.</summary>
     public void SendAnswerOutputTo(Action<string> output)
@@ -73,7 +80,10 @@ internal sealed partial class LocalPod
         var (folder, kubeconfig) = (ProgramFile.WorkingFolder(_program), _settings.AdminKubeconfig!(_folder.Root));
         var maxWait = _settings.MaxWait == Timeout.InfiniteTimeSpan ? MaxAnswerWait : _settings.MaxWait;
         foreach (var answer in _answers)
+        {
+            _settings.WaitingFor?.Invoke($"the program of {answer.Name} to listen on 127.0.0.1:$PORT");
             await answer.StartAsync(folder, kubeconfig, ReceiveAnswerLine, maxWait, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private async Task EndCallsAsync()
@@ -118,6 +128,12 @@ internal sealed partial class LocalPod
     private string WarningFor(FailedCall call)
     {
         var target = $"{call.Called}:{call.Port?.ToString(CultureInfo.InvariantCulture) ?? "PORT"}";
+        if (call.IsOutside)
+        {
+            return $"The operator {(call.Port is null ? $"looked up {call.Called}" : $"called {target}")}, which is not in the cluster. "
+                + $"If a program should answer, give the operator the name of a Service instead, and name that in {AnswerOption}.";
+        }
+
         var addition = _program.IsFromCommandLine
             ? $"--answer '{target}=COMMAND'"
             : $"new LocalAnswer(\"{target}\", COMMAND) to {AnswerOption}";

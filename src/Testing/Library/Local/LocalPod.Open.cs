@@ -10,6 +10,9 @@ internal sealed record PodSettings
     /// <summary>Gets messages for the user. By default, they become the first lines of the program's output.</summary>
     public Action<string>? Notice { get; init; }
 
+    /// <summary>Is told what the opening of the pod waits for. The text completes "waits for …".</summary>
+    public Action<string>? WaitingFor { get; init; }
+
     /// <summary>The program gets the standard streams of this process.</summary>
     public bool UsesTerminal { get; init; }
 
@@ -64,9 +67,10 @@ internal sealed partial class LocalPod
         };
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(_settings.MaxWait);
+        _settings.WaitingFor?.Invoke("the operator's pod");
         try
         {
-            _session = await PodSession.OpenAsync(api, request, Notice, timeout.Token).ConfigureAwait(false);
+            _session = await PodSession.OpenAsync(api, request, NoticeOfHost, timeout.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -75,6 +79,14 @@ internal sealed partial class LocalPod
 
         if (PodArguments.For(_program, Container.Command, Container.Arguments) is null)
             Notice("The container runs a shell script, so the program gets only the arguments that you give it.");
+    }
+
+    private void NoticeOfHost(string text)
+    {
+        const string Waiting = "waiting to start: ";
+        if (text.StartsWith(Waiting, StringComparison.Ordinal))
+            _settings.WaitingFor?.Invoke($"the operator's pod: {text[Waiting.Length..]}");
+        Notice(text);
     }
 
     private async Task OpenSandboxAsync(string path, CancellationToken cancellationToken)

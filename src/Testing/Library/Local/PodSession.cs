@@ -86,6 +86,13 @@ internal sealed class PodSession : IAsyncDisposable
     public Task<JsonNode> RouteAsync(JsonObject call, CancellationToken cancellationToken) =>
         _api.SendAsync(HttpMethod.Post, $"{Route}-calls/{_id}", call, cancellationToken);
 
+    /// <summary>Returns the local ports of the answers to which no connection has been led.</summary>
+    public async Task<List<int>> UncalledPortsAsync(CancellationToken cancellationToken)
+    {
+        var ports = await _api.SendAsync(HttpMethod.Get, $"{Route}-calls/{_id}", null, cancellationToken).ConfigureAwait(false);
+        return [.. ports.Elements("items").Select(port => (int)port)];
+    }
+
     /// <summary>When this returns, another session can take the place.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -28,6 +28,26 @@ public sealed class PlanTests
         Names(new() { MoreOnly = ["missed *", "next *", "pause *"] }));
 
     [Fact]
+    public void A_read_fails_once_after_each_step_and_again_once_it_finds_its_object()
+    {
+        var run = Writes.RunOf("user create widgets w", "operator create secrets s", "user patch widgets w");
+        (int After, int Code)[] reads = [(0, 404), (1, 404), (1, 404), (2, 200), (2, 200), (3, 200)];
+        var read = Writes.Of("operator get secrets s");
+        run = run with { ReadRequests = [.. reads.Select(at => read with { Sequence = at.After, Code = at.Code, Changed = false })] };
+
+        var trials = new TrialPlan(run, run).All().Where(trial => trial.Point.IsRead);
+
+        Assert.Equal(
+            [
+                "error at get secrets default/s after ",
+                "error at get secrets default/s #2 after the scenario's create widgets default/w",
+                "error at get secrets default/s #3 after create secrets default/s",
+                "error at get secrets default/s #4 after the scenario's patch widgets default/w",
+            ],
+            trials.Select(trial => $"{trial.Name} after {trial.After}"));
+    }
+
+    [Fact]
     public void Each_of_several_selectors_must_match() => Assert.StartsWith("ExploreOptions.Only \"typo\" matches no fault.",
         Assert.Throws<TestClusterException>(() => Names(new() { MoreOnly = ["crash *", "typo"] })).Message, StringComparison.Ordinal);
 

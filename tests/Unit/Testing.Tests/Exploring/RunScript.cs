@@ -24,6 +24,8 @@ internal sealed class RunScript
 
     public RunState Run { get; }
 
+    public string Awaits => _machine.Awaits;
+
     /// <summary>A ConfigMap for each name.</summary>
     public static List<ObjectState> Objects(params string[] names) =>
         [.. names.Select(name => new ObjectState("configmaps", "", name, []))];
@@ -80,6 +82,7 @@ internal sealed class RunScript
     {
         ["done"] => new Done(),
         ["rest" or "computing", var sequence] => new Rested(new(true, Number(sequence), null), IsComputing: words[0] == "computing"),
+        ["loop"] => new Rested(new(true, 0, null), IsComputing: true, Loop: "update widgets"),
         ["restless"] => new Rested(new(false, 0, "writes go on")),
         ["sequence", var sequence] => new SequenceRead(Number(sequence)),
         ["objects", .. var names] => new ObjectsRead(Objects(names)),

@@ -39,7 +39,7 @@ internal static class JUnitReport
 
     private static string Outcome(FaultResult result) => result switch
     {
-        { Verdict: Verdict.Suspect, Finding: { } suspect } =>
+        { Verdict: Verdict.Suspect or Verdict.Accepted, Finding: { } suspect } =>
             $"<skipped message=\"{SearchReport.Describe(result.Verdict)}\">{Markup(suspect.ToString())}</skipped>",
         { Finding: { } finding } => Problem("failure", $"{finding.Kind}", finding.Problem.Split('\n')[0], finding.ToString()),
         { Verdict: Verdict.Passed } => "",

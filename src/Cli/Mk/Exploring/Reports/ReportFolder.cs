@@ -1,7 +1,10 @@
+using MiniKube.Testing;
+
 namespace MiniKube.Cli.Mk.Exploring.Reports;
 
 /// <summary>The folder of <c>--output-dir</c>. Only files that <c>mk explore</c> has written are ever replaced.</summary>
-internal sealed class ReportFolder(string path)
+/// <param name="accepted">The file of <c>--accept</c>, which is never replaced.</param>
+internal sealed class ReportFolder(string path, string? accepted = null)
 {
     /// <summary>Stands near the start of each report.</summary>
     public const string Mark = "<!-- Written by mk explore, and replaced by its next search. -->";
@@ -12,6 +15,9 @@ internal sealed class ReportFolder(string path)
     public string Page => Path.Combine(path, "report.html");
 
     public string JUnit => Path.Combine(path, "junit.xml");
+
+    /// <summary>Has an entry for each finding, for <c>--accept</c>.</summary>
+    public string Findings => Path.Combine(path, "findings.yaml");
 
     /// <summary>See <see cref="ProgressFile"/>.</summary>
     public string Progress => Path.Combine(path, "progress.jsonl");
@@ -30,8 +36,10 @@ internal sealed class ReportFolder(string path)
         for (var at = Path.GetFullPath(path); !Path.Exists(at); at = Path.GetDirectoryName(at)!) missing.Add(at);
         try
         {
-            foreach (var file in new ReportFolder(OfRepeats).Files.Where(IsReport)) File.Delete(file);
-            Write(Mark, Mark);
+            var repeats = new ReportFolder(OfRepeats, accepted);
+            foreach (var file in repeats.Files.Where(IsReport)) File.Delete(file);
+            repeats.WriteFindings(null);
+            Write(Mark, Mark, findings: null);
             foreach (var file in Files) File.Delete(file);
         }
         finally
@@ -42,9 +50,14 @@ internal sealed class ReportFolder(string path)
     }
 
     /// <inheritdoc cref="Prepare" path="/exception"/>
-    public void Write(SearchReport report) => Write(new SearchPage(report).Text(), JUnitReport.Text(report));
+    /// <returns>Whether <see cref="Findings"/> has been written.</returns>
+    public bool Write(SearchReport report)
+    {
+        List<Finding> findings = [.. report.Result.Findings.Concat(report.Result.Accepted).Where(finding => finding.Symptoms is [_, ..])];
+        return Write(new SearchPage(report).Text(), JUnitReport.Text(report), findings is [] ? null : SearchGate.Text(findings));
+    }
 
-    private void Write(string page, string junit)
+    private bool Write(string page, string junit, string? findings)
     {
         try
         {
@@ -54,6 +67,7 @@ internal sealed class ReportFolder(string path)
             Directory.CreateDirectory(path);
             File.WriteAllText(Page, page);
             File.WriteAllText(JUnit, junit);
+            return WriteFindings(findings);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -61,11 +75,23 @@ internal sealed class ReportFolder(string path)
         }
     }
 
-    private static bool IsReport(string file)
+    /// <summary>Leaves a file of the user's alone.</summary>
+    private bool WriteFindings(string? text)
+    {
+        var isInUse = accepted is { Length: > 0 } && Path.GetFullPath(accepted) == Path.GetFullPath(Findings);
+        if (!isInUse && HasMark(Findings, SearchGate.Mark)) File.Delete(Findings);
+        if (text is null || Path.Exists(Findings)) return false;
+        File.WriteAllText(Findings, text);
+        return true;
+    }
+
+    private static bool IsReport(string file) => HasMark(file, Mark);
+
+    private static bool HasMark(string file, string mark)
     {
         if (new FileInfo(file) is not { Exists: true, LinkTarget: null, Length: > 0 }) return false;
         using var reader = File.OpenText(file);
-        var start = new char[MaxMarkOffset + Mark.Length];
-        return start.AsSpan(0, reader.ReadBlock(start)).Contains(Mark, StringComparison.Ordinal);
+        var start = new char[MaxMarkOffset + mark.Length];
+        return start.AsSpan(0, reader.ReadBlock(start)).Contains(mark, StringComparison.Ordinal);
     }
 }

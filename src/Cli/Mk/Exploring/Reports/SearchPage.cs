@@ -14,7 +14,7 @@ internal sealed class SearchPage(SearchReport report)
     private List<Finding> Shown => [.. Result.Findings, .. Result.Suspects ?? []];
 
     private string Title => report.Error is not null ? report.HasResult ? "The search did not finish" : "The search failed"
-        : Result.Findings.Count == 0 ? "No findings"
+        : Result.Findings.Count == 0 ? Result.Accepted.Count == 0 ? "No findings" : "No new findings"
         : Report.Count(Result.Findings.Count, "finding");
 
     public string Text() => PageFrame.Text(ReportFolder.Mark, $"{Title} · {report.Program} · mk explore", $"""
@@ -24,6 +24,7 @@ internal sealed class SearchPage(SearchReport report)
         {(report.HasResult ? Overview() : "")}
         {List("warnings", "Warnings", "These are not findings, but deserve a look.", Result.Warnings)}
         {string.Concat(Shown.Select((finding, index) => Section(finding, index + 1)))}
+        {List("accepted", "Accepted findings", "These are known, and do not fail the search.", Result.AcceptedLines)}
         {(Result.Steps is [] ? "" : GoodRun())}
         {Reservations()}
         {(report.HasResult ? Faults() : "")}
@@ -34,6 +35,7 @@ internal sealed class SearchPage(SearchReport report)
         {Number("faults tried", $"{Result.Results.Count - report.Count(Verdict.NotRun)}")}
         {Number("passed", $"{report.Count(Verdict.Passed)}")}
         {Number("failed", $"{report.Count(Verdict.Failed)}")}
+        {(Result.Accepted.Count == 0 ? "" : Number("accepted", $"{report.Count(Verdict.Accepted)}"))}
         {Number("did not fire", $"{report.Count(Verdict.NotFired)}")}
         {Number("unconfirmed", $"{report.Count(Verdict.Unconfirmed) + report.Count(Verdict.Suspect)}")}
         {(Result.Suspects is null ? "" : Number("not run", $"{report.Count(Verdict.NotRun)}"))}
@@ -47,6 +49,7 @@ internal sealed class SearchPage(SearchReport report)
         <h2><small>{(number > Result.Findings.Count ? "Suspect" : "Finding")} {number}</small> {Markup(finding.Faults[0])}</h2>
         <p>{Report.Title(finding.Kind)}:</p>
         <pre class="problem">{Markup(finding.Problem)}</pre>
+        {Folded("new", "A part of this is accepted. What is not", finding.NewSymptoms)}
         {(finding.Note is "" ? "" : $"<p class=\"quiet\">{Markup(finding.Note)}</p>")}
         {Folded("same", $"The same happens with {Report.Count(finding.Faults.Count - 1, "other fault")}", [.. finding.Faults.Skip(1)])}
         <h3>To repeat it</h3>
@@ -81,7 +84,8 @@ internal sealed class SearchPage(SearchReport report)
         List("unconfirmed", "Unconfirmed", "These runs failed, but not when they were repeated.", Result.Unconfirmed),
         List("not-fired", "Faults that never fired", "Their runs took another course, so they tested nothing.", Result.NotFired),
         List("not-applicable", "Kinds of fault that did not apply", "These were not tried.", Result.NotApplied),
-        List("not-compared", "Not compared", "These differ even without faults, or you have left them out.",
+        List("not-compared", "Not compared",
+            "These differ even without faults, or you have left them out. A random value that is written once must still stay.",
             [.. Result.Noise, .. report.Ignored.Select(rule => $"--ignore {rule}")]),
         List("permissions", "Permissions that no run used",
             "The operator's roles allow these. Another scenario may need them.", Result.UnusedPermissions),
@@ -97,7 +101,8 @@ internal sealed class SearchPage(SearchReport report)
 
     private string Row(FaultResult result) => $"<tr><td>{Markup(result.Name)}" + result switch
     {
-        { Finding: { } finding } => $"<td class=\"failed\">{Link(finding, $"{Noun(result)} {NumberOf(finding)}")}",
+        { Verdict: not Verdict.Accepted, Finding: { } finding } =>
+            $"<td class=\"failed\">{Link(finding, $"{Noun(result)} {NumberOf(finding)}")}",
         _ => $"<td class=\"{(result.Verdict == Verdict.Passed ? "passed" : "quiet")}\">{SearchReport.Describe(result.Verdict)}",
     } + $"<td class=\"n\">{result.Duration.TotalSeconds:F1} s</tr>\n";
 

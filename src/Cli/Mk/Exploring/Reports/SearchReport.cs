@@ -37,6 +37,7 @@ internal sealed record SearchReport(string Program, DateTimeOffset StartedAt)
         Verdict.NotFired => "did not fire",
         Verdict.Suspect => "failed, and has not been repeated yet",
         Verdict.NotRun => "not run",
+        Verdict.Accepted => "failed as accepted",
         _ => "failed, but not when it was repeated",
     };
 }

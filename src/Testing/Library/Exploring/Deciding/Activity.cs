@@ -35,6 +35,9 @@ internal sealed class Lane(Activity first)
 
     public bool HasEnded => _activities.Count == 0;
 
+    /// <summary>The activities that have begun and not ended, the innermost first.</summary>
+    public IEnumerable<Activity> Open => _activities;
+
     public Effect? Outstanding => _awaited as Effect;
 
     public void Receive(Reply reply) => (_awaited, _last) = (null, reply);

@@ -8,6 +8,8 @@ internal sealed class Calling(RunState run, Effect code) : Activity
     /// <summary>How the code has failed, or null.</summary>
     public string? Problem { get; private set; }
 
+    public bool IsCheck => code is RunCheck;
+
     public override bool Interrupts => run.Seen.Now > (code is RunScenario ? run.ScenarioDeadline : _deadline);
 
     public static string TimeoutText(ExploreOptions options) =>

@@ -6,7 +6,11 @@ internal abstract record Effect : IStep;
 
 /// <summary>Answered by <see cref="Rested"/>.</summary>
 /// <param name="NeedsWatch">Whether the operator counts as starting while it has no open watch.</param>
-internal sealed record AwaitRest(TimeSpan Quiet, TimeSpan Timeout, bool NeedsWatch = false, int? MaxWrites = null) : Effect;
+internal sealed record AwaitRest(TimeSpan Quiet, TimeSpan Timeout, bool NeedsWatch = false, int? MaxWrites = null) : Effect
+{
+    /// <summary>Whether the reply is to have a <see cref="Rested.Loop"/>.</summary>
+    public bool SeeksLoop { get; init; }
+}
 
 /// <summary>Answered by <see cref="SequenceRead"/>.</summary>
 internal sealed record ReadSequence : Effect;
@@ -68,7 +72,8 @@ internal abstract record Reply : IStep;
 internal sealed record Done : Reply;
 
 /// <param name="IsComputing">Whether the operator still wants a processor, although it sends no requests.</param>
-internal sealed record Rested(Rest Rest, bool IsComputing = false) : Reply;
+/// <param name="Loop">A write that did not prevent rest, but that the operator repeats without sleeping.</param>
+internal sealed record Rested(Rest Rest, bool IsComputing = false, string? Loop = null) : Reply;
 
 internal sealed record SequenceRead(long Sequence) : Reply;
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace MiniKube.Testing.Exploring.Deciding;
 
 /// <summary>What a run does when its fault has fired. The scenario goes on meanwhile, and may be waiting for what the fault holds back.
@@ -24,8 +22,9 @@ internal sealed class HandlingFault(RunState run, Trial trial) : Activity
         if (trial.Handling == Handling.RestartAtRest)
             yield return new AwaitRest(TimeSpan.FromMilliseconds(1), MaxAdmissionWait, MaxWrites: 1);
         if (restarts) yield return new StopOperator();
-        if (trial.Handling != Handling.Restart) yield return new Holding(run);
-        if (trial.Spans is { } pause) yield return new Sequence([new AwaitingNextStep(run, pause), new Holding(run)]);
+        if (trial.Handling != Handling.Restart) yield return new Holding(run, new FaultLimit(run));
+        var nextStep = new FaultLimit(run);
+        if (trial.Spans is { } pause) yield return new Sequence([new AwaitingNextStep(run, nextStep, pause), new Holding(run, nextStep)]);
         yield return trial.Handling == Handling.ReleaseAndRelist ? new Relisting(run, trial.Resource) : new ReleaseFault();
 
         // If the operator does not become ready, the next wait for rest reports that.
@@ -33,22 +32,34 @@ internal sealed class HandlingFault(RunState run, Trial trial) : Activity
     }
 }
 
-/// <summary>A wait while a fault lasts. Its limit is working time, except while the scenario runs its own code. The scenario's own waits
-/// do not slow down on a busy machine, and the fault must not make them time out.</summary>
-internal abstract class WhileFaultLasts(RunState run) : Activity
+/// <summary>How long a fault may last in one step. It is working time, except while the scenario runs its own code. The scenario's own
+/// waits do not slow down on a busy machine, and the fault must not make them time out.</summary>
+internal sealed class FaultLimit(RunState run)
 {
     private const double ShareOfWaitTimeout = 0.25;
 
     private TimeSpan? _end, _realEnd;
 
-    public override bool Interrupts => run.Seen.Now >= _end || (run.ScenarioDeadline is not null && run.Seen.Elapsed >= _realEnd);
+    public bool IsReached => run.Seen.Now >= _end || (run.ScenarioDeadline is not null && run.Seen.Elapsed >= _realEnd);
+
+    /// <summary>Only the first call counts.</summary>
+    public void Start()
+    {
+        var limit = run.WaitTimeout * ShareOfWaitTimeout;
+        if (_end is null && limit > TimeSpan.Zero) (_end, _realEnd) = (run.Seen.Now + limit, run.Seen.Elapsed + limit);
+    }
+}
+
+/// <summary>A wait while a fault lasts.</summary>
+internal abstract class WhileFaultLasts(RunState run, FaultLimit limit) : Activity
+{
+    public override bool Interrupts => limit.IsReached;
 
     protected RunState Run => run;
 
     public sealed override IStep? Next(IStep? last)
     {
-        var limit = run.WaitTimeout * ShareOfWaitTimeout;
-        if (last is null && limit > TimeSpan.Zero) (_end, _realEnd) = (run.Seen.Now + limit, run.Seen.Elapsed + limit);
+        limit.Start();
         return Interrupts ? null : Wait(last);
     }
 
@@ -57,7 +68,7 @@ internal abstract class WhileFaultLasts(RunState run) : Activity
 
 /// <summary>Ends when everything has happened that can happen while the fault lasts. With a stale cache even a correct operator may write
 /// in a loop, so it also ends after a while without rest.</summary>
-internal sealed class Holding(RunState run) : WhileFaultLasts(run)
+internal sealed class Holding(RunState run, FaultLimit limit) : WhileFaultLasts(run, limit)
 {
     /// <summary>A fault is released after this many hold periods, or after the usual writes of a whole run and these.</summary>
     private const int MaxHoldPeriods = 8, SpareWrites = 20;
@@ -70,7 +81,7 @@ internal sealed class Holding(RunState run) : WhileFaultLasts(run)
 
 /// <summary>Lets the scenario leave a pause, and waits until it has taken its next step. A step that needs the operator's webhook cannot
 /// be taken, so this ends after the patience.</summary>
-internal sealed class AwaitingNextStep(RunState run, int pause) : WhileFaultLasts(run)
+internal sealed class AwaitingNextStep(RunState run, FaultLimit limit, int pause) : WhileFaultLasts(run, limit)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
@@ -103,34 +114,4 @@ internal sealed class Relisting(RunState run, string? resource) : Activity
         (_watches, _deadline) = (watches, run.Seen.Now + run.Options.Patience);
         return new ReleaseFault();
     }
-}
-
-/// <summary>After the scenario, restarts the operator as if it had come up at an API server that lags.</summary>
-internal sealed class Rewinding(RunState run, Trial trial) : Activity
-{
-    public override IStep? Next(IStep? last) => last switch
-    {
-        null => new Reaching(run, run.Experiment.Expected, isEnd: false),
-        Reaching => new Holding(run),
-        Holding => new ReadWrites(0),
-        WritesRead read when trial.Point.In(read.Writes.Where(write => write.Sequence > run.Start)) is { } point =>
-            Restart(RevisionBefore(point, read.Writes)),
-        _ => null,
-    };
-
-    /// <summary>The journal's revision of a removal can be too high, and the garbage collector's writes can lie below it. So the
-    /// previous write of the same resource is the safest mark.</summary>
-    public static long? RevisionBefore(Write point, List<Write> writes)
-    {
-        var earlier = writes.FindAll(write => write.Sequence < point.Sequence && write.Revision < point.Revision);
-        return (earlier.FindLast(write => write.Resource == point.Resource) ?? earlier.LastOrDefault())?.Revision ?? point.Revision - 1;
-    }
-
-    /// <summary>The operator is cut off first, so that it cannot tidy up as it stops.</summary>
-    private Sequence Restart(long? revision) => new(
-    [
-        new InjectFault(Fault.Unavailable()), new StopOperator(), new ReleaseFault(),
-        new InjectFault(Fault.RewindWatches(revision?.ToString(CultureInfo.InvariantCulture)).On(trial.Resource)),
-        new StartOperator(), new Readying(run, RunState.MaxExitsAtStart), new Holding(run), new ReleaseFault(),
-    ]);
 }

@@ -18,6 +18,9 @@ internal sealed class Reaching(RunState run, Expectation? expected, bool isEnd) 
 
     public Failure? Failure { get; private set; }
 
+    /// <summary>The first object that is not as expected, or null.</summary>
+    public string? WrongObject { get; private set; }
+
     private ExploreOptions Options => run.Options;
 
     public override IStep? Next(IStep? last)
@@ -49,7 +52,9 @@ internal sealed class Reaching(RunState run, Expectation? expected, bool isEnd) 
     private IStep? Compare(State state)
     {
         State = state;
-        var isExpected = expected?.DifferencesOf(state) is [];
+        var differences = expected?.DifferencesOf(state);
+        WrongObject = differences is [var first, ..] ? Exploring.Failure.ObjectOf(first) : null;
+        var isExpected = differences is [];
         return isExpected && Check() is { } check ? check : Judge(isExpected);
     }
 

@@ -15,6 +15,9 @@ internal sealed class RunMachine
         if (!run.IsFaultOver) _lanes.Add(new(new HandlingFault(run, run.Trial!)));
     }
 
+    /// <summary>Completes the sentence "The run waits for …".</summary>
+    public string Awaits => Awaited.By(_run, [.. _lanes.SelectMany(lane => lane.Open)]);
+
     /// <summary>Time has passed, or the operator or the fault has changed. The first tick begins the run.</summary>
     public List<Effect> Tick(Situation situation)
     {

@@ -95,6 +95,10 @@ internal sealed class RunState(Experiment experiment, Trial? trial, long start, 
     /// <summary>Whether the run only waits from now on, so that another can have its share of the processors.</summary>
     public bool IsIdle { get; set; }
 
+    public bool IsComputing => _computingSince is not null && !AlwaysComputes;
+
+    public void ForgetComputing() => _computingSince = null;
+
     public Until After(TimeSpan pause)
     {
         var end = Seen.Elapsed + pause;

@@ -25,6 +25,7 @@ internal sealed class Settling(RunState run, TimeSpan quiet, TimeSpan timeout) :
 {
     private int _maxExits;
     private bool _wasFaultOver;
+    private TimeSpan? _loopingSince;
 
     public Rest Rest { get; private set; } = new(false, 0, null);
 
@@ -41,7 +42,8 @@ internal sealed class Settling(RunState run, TimeSpan quiet, TimeSpan timeout) :
             null or Until => Begin(),
             Readying { Problem: { } problem } => Judge(new(false, 0, problem)),
             Readying => new AwaitRest(quiet, timeout, run.Watches == true,
-                (run.Experiment.UsualWrites * RunState.LoopFactor) + RunState.SpareWrites),
+                (run.Experiment.UsualWrites * RunState.LoopFactor) + RunState.SpareWrites) { SeeksLoop = true },
+            Rested { Rest.AtRest: true, Loop: { } loop } when !run.AlwaysComputes => Judge(RestDespite(loop)),
             Rested { Rest.AtRest: true } rested when run.IsAtWork(rested) || !run.Seen.IsReady => Judge(null),
             Rested rested => Judge(rested.Rest),
             _ => Judge(null),
@@ -52,6 +54,15 @@ internal sealed class Settling(RunState run, TimeSpan quiet, TimeSpan timeout) :
     {
         _wasFaultOver = run.IsFaultOver;
         return new(run, _maxExits);
+    }
+
+    /// <returns>Null until the loop has lasted for the timeout.</returns>
+    private Rest? RestDespite(string loop)
+    {
+        // The loop explains why the operator uses a processor.
+        run.ForgetComputing();
+        _loopingSince ??= run.Seen.Now;
+        return run.Seen.Now - _loopingSince < run.Options.Timeout ? null : new(false, 0, $"these writes go on:\n  {loop}");
     }
 
     /// <param name="rest">Null if the wait has shown nothing.</param>

@@ -1,7 +1,7 @@
 namespace MiniKube.Testing.Exploring.Evidence;
 
-/// <summary>Something that an upgrade has done to what was running: a changed pod template, a replaced or deleted object, or a write of
-/// the new operator that was refused.</summary>
+/// <summary>Something that an upgrade has done to what was running: a changed pod template, a replaced or deleted object or value, or a
+/// write of the new operator that was refused.</summary>
 /// <param name="Key">The text without the values, which may differ between runs.</param>
 internal sealed record Disruption(string Text, string Key)
 {
@@ -32,6 +32,15 @@ internal sealed record Disruption(string Text, string Key)
         }
     }
 
+    /// <summary>Returns the values that the new operator has replaced. See <see cref="KeptValues"/>.</summary>
+    /// <param name="other">Another run without faults. It shows which values are random.</param>
+    public static IEnumerable<Disruption> OfValues(Outcome run, Outcome other)
+    {
+        if (run is not { UpgradeStart: not null, Pauses: [.., { State: { } before }], State: { } after }) return [];
+        var noise = other.Pauses is [.., { State: { } twin }] ? twin.FieldsThatDiffer(before).ToHashSet() : [];
+        return KeptValues.LostByUpgrade(before, after, noise).Select(lost => new Disruption(lost.Text, lost.Field.ToString()));
+    }
+
     private static Dictionary<string, ObjectState> ByUid(State? state) =>
         (state?.Objects ?? []).DistinctBy(item => item.Identity!.Uid).ToDictionary(item => item.Identity!.Uid, StringComparer.Ordinal);
 
@@ -57,8 +66,17 @@ internal sealed record Disruption(string Text, string Key)
         where item is not { Resource: "replicasets.apps", Identity.Owner: not null }
         group item by item.Id into same
         let verb = after!.Objects.Any(item => item.Id == same.Key) ? "replaced" : "deleted"
+        where verb == "deleted" || !IsOwnSetup(same.First())
         let text = same.Count() == 1 ? $"{same.Key} was {verb}" : FormattableString.Invariant($"{same.Key}: {same.Count()} were {verb}")
         select new Disruption(text, text);
+
+    /// <summary>Whether an operator may make this object again at every start, as it does to register its webhooks.</summary>
+    private static bool IsOwnSetup(ObjectState item)
+    {
+        var isRegistration = item.Resource.EndsWith("registration.k8s.io", StringComparison.Ordinal);
+        var isCertificate = item.Resource == "secrets" && item.Fields.ContainsKey("data.tls.crt");
+        return item.Origin?.Step == 0 && (isRegistration || isCertificate);
+    }
 
     /// <summary>What the old operator was refused too is not the upgrade's doing.</summary>
     private static IEnumerable<Disruption> Refusals(Outcome run, SecretValues secrets)

@@ -12,14 +12,20 @@ internal static class Excerpts
     public static List<string> OfWrites(Outcome run)
     {
         var writes = run.Writes.Where(w => (run.IsOfOperator(w) || w.OfUser) && (w.Changed || w.Reason is not null)).ToList();
-        var lines = writes.Select(write => new Line($"{(run.IsOfOperator(write) ? "operator" : "scenario")}: {write}", !write.Changed));
+        var lines = writes.Select(write => new Line(TextOf(write, run), !write.Changed));
         return Choose([.. lines], run.Hit is { } hit ? writes.Count(write => write.Sequence < hit.Sequence) : null, "write");
     }
 
-    public static List<string> OfLog(RunRecord run) => Choose(
-        [.. run.Log.Select(Report.Shorten).Select(line =>
-            new Line(line, Array.Exists(ErrorWords, word => line.Contains(word, StringComparison.OrdinalIgnoreCase))))],
-        run.FaultLine, "line");
+    public static List<string> OfLog(RunRecord run) =>
+        Choose([.. run.Log.Select(Report.Shorten).Select(line => new Line(line, IsError(line)))], run.FaultLine, "line");
+
+    public static bool IsError(string line) => Array.Exists(ErrorWords, word => line.Contains(word, StringComparison.OrdinalIgnoreCase));
+
+    private static string TextOf(Write write, Outcome run)
+    {
+        var author = run.IsOfOperator(write) ? "operator" : "scenario";
+        return $"{author}: {write}{(run.HasLostResponse && write == run.Hit ? " (its response was lost)" : "")}";
+    }
 
     /// <summary>Errors that come too late for the excerpt take the place of its last lines.</summary>
     private static List<string> Choose(List<Line> all, int? fault, string noun)

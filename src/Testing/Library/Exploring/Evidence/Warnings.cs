@@ -5,10 +5,25 @@ internal static class Warnings
 {
     private const string Advice = "so faults there test little. Look for errors in the operator's log, in the run without faults.";
 
+    /// <summary>A timer or a retry with a backoff does not repeat a read so often in one run.</summary>
+    private const int MaxRepeatsOfRead = 200;
+
     /// <param name="steps">Those of the run without faults.</param>
     public static IEnumerable<string> OfGoodRun(Outcome run, List<StepRecord> steps, ExploreOptions options)
     {
         foreach (var url in run.DeadWebhooks) yield return $"The webhook {url} was called, and never answered.";
+        foreach (var answer in run.UncalledAnswers)
+        {
+            yield return $"Nothing called {answer}, so whatever the operator does with that answer was not tested. Compare its name and "
+                + "port with those that the operator calls, and look for errors in the operator's log.";
+        }
+
+        if (run.ReadRequests.GroupBy(read => read.Request).FirstOrDefault(same => same.Count() > MaxRepeatsOfRead) is { } polled)
+        {
+            yield return $"The operator repeated \"{polled.Key}\" more than {Report.Count(MaxRepeatsOfRead, "time")} in one run. If it "
+                + "polls without a pause, it never rests; make it watch, or wait between its reads.";
+        }
+
         if (run.AlwaysComputes)
         {
             yield return "The operator never stops using a processor, so the search cannot tell when it is at work. If runs end before it "

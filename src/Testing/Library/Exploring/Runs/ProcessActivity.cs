@@ -13,8 +13,7 @@ internal static class ProcessActivity
     /// <summary>Whether the process or one of its descendants runs, or waits for a processor or the disk.</summary>
     public static async Task<bool> IsComputingAsync(int? processId, CancellationToken cancellationToken)
     {
-        if (processId is not { } id || !OperatingSystem.IsLinux()) return false;
-        for (var sample = 1; IsRunnable(id.ToString(CultureInfo.InvariantCulture)); sample++)
+        for (var sample = 1; IsRunnable(processId); sample++)
         {
             if (sample == Samples) return true;
             await Task.Delay(SampleInterval, cancellationToken);
@@ -22,6 +21,9 @@ internal static class ProcessActivity
 
         return false;
     }
+
+    public static bool IsRunnable(int? processId) =>
+        processId is { } id && OperatingSystem.IsLinux() && IsRunnable(id.ToString(CultureInfo.InvariantCulture));
 
     /// <returns>Nothing if the file is gone with its process.</returns>
     public static string Read(string path)

@@ -8,7 +8,7 @@ namespace MiniKube.Testing.Exploring.Runs;
 
 /// <summary>One run of the scenario in a cluster of its own. It gives a <see cref="RunMachine"/> its inputs, one at a time, and has
 /// <see cref="RunEffects"/> perform what the machine decides.</summary>
-internal sealed class Run(RunState state, RunEffects effects, RunClock clock, Action idle)
+internal sealed class Run(RunState state, RunEffects effects, RunClock clock, Action idle, Action<string> waitingFor)
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(50), PingInterval = TimeSpan.FromSeconds(1);
 
@@ -18,6 +18,7 @@ internal sealed class Run(RunState state, RunEffects effects, RunClock clock, Ac
     private readonly Dictionary<ScenarioCall, TaskCompletionSource<string?>> _calls = new(ReferenceEqualityComparer.Instance);
     private readonly List<Task> _background = [];
     private volatile Stopwatch? _ping;
+    private string? _awaited;
 
     /// <param name="trial">Null for a run without faults.</param>
     /// <param name="idle">Called when the run only waits from now on, perhaps more than once.</param>
@@ -25,7 +26,10 @@ internal sealed class Run(RunState state, RunEffects effects, RunClock clock, Ac
     public static async Task<Outcome> ExecuteAsync(Experiment experiment, Trial? trial, Action idle, CancellationToken cancellationToken)
     {
         var options = experiment.Options;
+        var name = trial is null ? $"The run {RunPool.WithoutFaults}" : $"The run with \"{trial.Name}\"";
+        using var waiter = options.Waits?.Follow(name, "its cluster to start");
         await using var cluster = await experiment.Template.CopyAsync(cancellationToken);
+        cluster.WaitingFor = what => waiter?.WaitFor(what);
         var open = await experiment.Operator.PrepareAsync(cluster, options.User, cancellationToken);
         await UserCode.SetUpAsync(cluster, experiment, cancellationToken);
         foreach (var key in trial is { Point.IsOfStart: true } ? [] : experiment.Keys) await key.WriteAsync(cluster, cancellationToken);
@@ -36,7 +40,9 @@ internal sealed class Run(RunState state, RunEffects effects, RunClock clock, Ac
             cluster.Options.WaitTimeout.OrInfinite());
         var effects = new RunEffects(state, cluster, observer, supervisor);
         if (options.UpgradeStep is null) await effects.PerformAsync(new InjectTrial(), cancellationToken);
-        var (run, recorder) = (new Run(state, effects, clock, idle), new RunRecorder(state, cluster, observer, supervisor));
+        var run = new Run(state, effects, clock, idle, cluster.WaitingFor);
+        var recorder = new RunRecorder(state, cluster, observer, supervisor);
+        waiter?.Details = () => recorder.LatestAsync(cancellationToken);
         run.Serve(cluster, recorder.ScenarioOutput.Add);
         if (await run.DecideAsync(cancellationToken) is not Finish end)
         {
@@ -80,6 +86,7 @@ internal sealed class Run(RunState state, RunEffects effects, RunClock clock, Ac
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _background.AddRange([GuardAsync(TickAsync, end.Token), GuardAsync(PingAsync, end.Token), GuardAsync(AwaitFaultAsync, end.Token)]);
+        _background.Add(GuardAsync(effects.MeasureSleepAsync, end.Token));
         try
         {
             for (Func<Situation, List<Effect>> input = _machine.Tick; ; input = await _inputs.Reader.ReadAsync(cancellationToken))
@@ -92,6 +99,10 @@ internal sealed class Run(RunState state, RunEffects effects, RunClock clock, Ac
                 }
 
                 if (state.IsIdle) idle();
+
+                // An effect may have told of a more exact wait, which holds until the machine moves on.
+                if (state.Options.Waits is not null && _machine.Awaits is var awaited && awaited != _awaited)
+                    waitingFor(_awaited = awaited);
             }
         }
         finally

@@ -7,6 +7,7 @@ namespace MiniKube.Testing.Exploring.Runs;
 internal sealed class RunEffects(RunState run, TestCluster cluster, Observer observer, Supervisor supervisor)
 {
     private readonly TaskCompletionSource<InjectedFault> _trialFault = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly LoopMeter _loops = new();
     private volatile InjectedFault? _fault;
     private volatile bool _hasFired;
 
@@ -32,6 +33,9 @@ internal sealed class RunEffects(RunState run, TestCluster cluster, Observer obs
     public async Task<bool> HasFiredAsync(CancellationToken cancellationToken) =>
         _fault is { } fault && (await fault.GetStatusAsync(cancellationToken)).Fired > 0;
 
+    public Task MeasureSleepAsync(CancellationToken cancellationToken) =>
+        _loops.MeasureAsync(() => !ProcessActivity.IsRunnable(supervisor.ProcessId), cancellationToken);
+
     public Task PingAsync(CancellationToken cancellationToken) => observer.SequenceAsync(cancellationToken);
 
     public async Task<Reply> PerformAsync(Effect effect, CancellationToken cancellationToken)
@@ -56,7 +60,8 @@ internal sealed class RunEffects(RunState run, TestCluster cluster, Observer obs
     {
         var watcher = wait.NeedsWatch ? supervisor.User : null;
         var rest = await observer.RestAsync(wait.Quiet, wait.Timeout, watcher, wait.MaxWrites, cancellationToken);
-        return new Rested(rest, rest.AtRest && await ProcessActivity.IsComputingAsync(supervisor.ProcessId, cancellationToken));
+        var isComputing = rest.AtRest && await ProcessActivity.IsComputingAsync(supervisor.ProcessId, cancellationToken);
+        return new Rested(rest, isComputing, wait.SeeksLoop ? _loops.LoopAfter(rest, isComputing) : null);
     }
 
     private async Task<Reply> ChangeAsync(Effect effect, CancellationToken cancellationToken)

@@ -42,15 +42,16 @@ internal sealed class RunPool
             lock (_logging)
             {
                 ended?.Invoke(i, outcomes[i]);
-                Tell(new(phase, ++done, trials.Count, trials[i]?.Name), outcomes[i], settings);
+                Tell(new(phase, ++done, trials.Count, trials[i]?.Name), outcomes[i], settings, trials[i]);
             }
         });
         return outcomes;
     }
 
-    public static void Tell(SearchProgress progress, Outcome outcome, Experiment settings)
+    public static void Tell(SearchProgress progress, Outcome outcome, Experiment settings, Trial? trial = null)
     {
         var (verdict, text) = progress.Fault is not null && !outcome.Fired ? (Verdict.NotFired, "did not fire")
+            : trial is not null && settings.IsAccepted(trial, outcome) ? (Verdict.Accepted, "accepted")
             : (progress.Fault is null ? outcome.Failure : settings.FailureOf(outcome)) is { } failure
             ? (Verdict.Failed, failure.Kind.ToString())
             : (Verdict.Passed, "ok");

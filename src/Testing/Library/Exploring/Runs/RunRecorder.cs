@@ -6,12 +6,31 @@ namespace MiniKube.Testing.Exploring.Runs;
 /// <summary>Collects what is kept of a run when its cluster is gone.</summary>
 internal sealed class RunRecorder(RunState run, TestCluster cluster, Observer observer, Supervisor supervisor)
 {
+    private const int LinesInNotices = 3;
+
     private readonly DateTimeOffset _begun = DateTimeOffset.UtcNow;
     private readonly string _firstUser = supervisor.User;
 
     public OutputLog ScenarioOutput { get; } = new();
 
     private ExploreOptions Options => run.Options;
+
+    private string ImageAdvice => "The program does not get the ENV of its image. If that sets a port, for example, set the variable with "
+        + (Options.Wording == Wording.CSharp ? "LocalProgram.Environment." : "--env.");
+
+    /// <summary>Returns the last write and the operator's last lines, while the run goes on.</summary>
+    public async Task<IEnumerable<string>> LatestAsync(CancellationToken cancellationToken)
+    {
+        var output = supervisor.Output.Lines.TakeLast(LinesInNotices).ToList();
+        var write = (await observer.WritesAsync(run.Start, cancellationToken)).FindLast(write => write.Changed || write.Reason is not null);
+
+        // The lines may be shown only when the values of this run's Secrets are known.
+        (await observer.SecretsAsync(cancellationToken)).ForEach(Options.Secrets.Add);
+        var author = write?.User == supervisor.User ? "operator" : write?.OfUser == true ? "scenario" : write?.User;
+        List<string> lines = write is null ? [] : [$"The last write: {author}: {write}"];
+        lines.Add(output is [] ? "The operator has printed nothing." : "The operator's last lines:");
+        return lines.Concat(output.Select(line => $"  {line}"));
+    }
 
     /// <summary>Says why the operator of a first run has not become ready.</summary>
     public async Task<TestClusterException> StartErrorAsync(CancellationToken cancellationToken)
@@ -22,7 +41,7 @@ internal sealed class RunRecorder(RunState run, TestCluster cluster, Observer ob
             ? $"{name} does not start, and {supervisor.User} lacks a permission: {refused}."
             : exits.Count >= RunState.MaxExitsAtStart
             ? $"{name} keeps ending before it is ready. It must run until it is cancelled or killed.\n  {Show(exits[^1])}"
-            : run.Seen.WhyNotReady is { } reason ? $"{name} does not become ready: {reason}"
+            : run.Seen.WhyNotReady is { } reason ? $"{name} does not become ready: {reason}\n{ImageAdvice}"
             : $"{name} neither lists nor watches anything. Does it use the kubeconfig that it is given?");
     }
 
@@ -33,7 +52,9 @@ internal sealed class RunRecorder(RunState run, TestCluster cluster, Observer ob
         var hasPassed = run.Trial is not null && run.Experiment.FailureOf(WithDisruptions(outcome)) is null;
 
         // Texts may be shown only when the values of this run's Secrets are known.
-        var history = hasPassed && supervisor is { Exits.IsEmpty: true, RecoveredPanic: null } && usage.Refusals is [] ? null
+        var hasRemarks = supervisor is not { Exits.IsEmpty: true, RecoveredPanic: null }
+            || supervisor.Warnings.Any() || usage.Refusals is not [];
+        var history = hasPassed && !hasRemarks ? null
             : await observer.HistoryAsync(run.Experiment.RandomNames, run.Start, cancellationToken);
         history?.Secrets.ForEach(Options.Secrets.Add);
         outcome = outcome with { Remarks = [.. RemarksOn(outcome, usage).DistinctBy(remark => remark.Key)] };
@@ -61,6 +82,9 @@ internal sealed class RunRecorder(RunState run, TestCluster cluster, Observer ob
             UpgradeStart = run.UpgradeStart,
             Pauses = [.. run.Pauses],
             Hit = run.Trial?.Handling == Handling.Rewind ? null : run.Trial?.HitIn(searched),
+            HasLostResponse = Fault.LoseResponse().Equals(run.Trial?.Fault),
+            ReadRequests = run.Trial is null ? await observer.OperatorReadsAsync(cancellationToken) : [],
+            UncalledAnswers = run.Trial is null ? await supervisor.UncalledAnswersAsync(cancellationToken) : [],
             Watched = run.Watched,
             AlwaysComputes = run.AlwaysComputes,
             DeadWebhooks = run.Trial is null ? await supervisor.ReportAsync() : [],
@@ -75,7 +99,7 @@ internal sealed class RunRecorder(RunState run, TestCluster cluster, Observer ob
 
     private IEnumerable<Remark> RemarksOn(Outcome outcome, Usage usage) =>
     [
-        .. supervisor.Warnings.Select(warning => Remark.Of("", warning)),
+        .. supervisor.Warnings.Select(warning => Remark.Of("", Options.Secrets.Hide(warning))),
         .. usage.Refusals.Select(refusal => Remark.Of(refusal, Options)),
         .. supervisor.Exits.Select(line => Remark.Of("The operator ended by itself", Show(line))),
         .. new[] { supervisor.RecoveredPanic }.OfType<string>().Select(line => Remark.Of("The operator panicked", Show(line))),

@@ -19,6 +19,7 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
 
     private volatile Launcher _launcher = first;
     private List<string> _earlierWarnings = [];
+    private IReadOnlyList<string>? _earlierUncalled;
     private Started? _started;
     private int _starts, _upgrades;
     private volatile bool _isReady;
@@ -47,6 +48,14 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     public IEnumerable<string> Warnings =>
         _earlierWarnings.Append(_launcher.Pod?.Warning).OfType<string>().Concat(_launcher.Pod?.UnansweredCalls ?? []);
 
+    /// <summary>Returns the names of the answers that have got no call, neither before an upgrade nor after it.</summary>
+    public async Task<IReadOnlyList<string>> UncalledAnswersAsync(CancellationToken cancellationToken)
+    {
+        if (_launcher.Pod is not { } pod) return [];
+        var uncalled = await pod.UncalledAnswersAsync(cancellationToken);
+        return [.. uncalled.Intersect(_earlierUncalled ?? uncalled)];
+    }
+
     /// <summary>Does not wait until the operator is ready.</summary>
     public void Start()
     {
@@ -74,6 +83,7 @@ internal sealed class Supervisor(Experiment experiment, TestCluster cluster, Lau
     public async Task ReplaceAsync(Func<Task<Launcher>> open)
     {
         _earlierWarnings = [.. Warnings];
+        _earlierUncalled = await UncalledAnswersAsync(CancellationToken.None);
         await DeleteLeasesAsync(CancellationToken.None);
         await _launcher.DisposeAsync();
         (_launcher, _starts) = (await open(), 0);
