@@ -66,6 +66,15 @@ public sealed class ExploreActionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Accepted_findings_do_not_fail_the_job_and_warnings_are_annotated()
+    {
+        var result = await RunAsync("-- op", ("INPUT_ACCEPT", "known bugs.yaml"), ("THEN", @"printf 'Accepted findings:\nWarnings:\n'"));
+
+        result.MustSucceed().MustSay("[--accept=known bugs.yaml][--][op]").MustSay("::warning title=mk explore::");
+        Assert.StartsWith("## mk explore: no new findings\n", Summary, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_mk_on_the_path_is_used_instead_of_building_one()
     {
         File.CreateSymbolicLink($"{_folder}/bin/mk", "/bin/echo");

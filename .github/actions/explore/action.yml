@@ -8,6 +8,8 @@ inputs:
     required: true
   shard:
     description: I/N runs the I-th of N parts of the faults.
+  accept:
+    description: The file of known findings that do not fail the job, relative to the working directory.
   mk:
     description: The path of mk. The default is the mk on the PATH. Without one, the Action builds mk, which needs the .NET 10 SDK.
   working-directory:
@@ -22,10 +24,10 @@ inputs:
 
 outputs:
   reports:
-    description: The absolute path of the folder with report.html and junit.xml.
+    description: The absolute path of the folder with report.html, junit.xml and findings.yaml.
     value: ${{ steps.search.outputs.reports }}
   exit-code:
-    description: The exit code of mk explore, which is 0 without findings, 1 with findings, and 2 for bad input or no verdict.
+    description: The exit code of mk explore, which is 0 without new findings, 1 with new findings, and 2 for bad input or no verdict.
     value: ${{ steps.search.outputs.exit-code }}
 
 runs:
@@ -39,11 +41,12 @@ runs:
       env:
         INPUT_ARGS: ${{ inputs.args }}
         INPUT_SHARD: ${{ inputs.shard }}
+        INPUT_ACCEPT: ${{ inputs.accept }}
         INPUT_MK: ${{ inputs.mk }}
         INPUT_OUTPUT_DIR: ${{ inputs.output-dir }}
         INPUT_ARTIFACT_NAME: ${{ inputs.artifact-name }}
     - if: always() && steps.search.outputs.reports != ''
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ steps.search.outputs.artifact }}
         path: ${{ steps.search.outputs.reports }}
