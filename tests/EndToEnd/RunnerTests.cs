@@ -70,11 +70,12 @@ public sealed class RunnerTests : IAsyncLifetime
             """;
         (await Shell.RunAsync($"cd {_folder}; mkdir artifacts; cat >tests/run; install /bin/echo mk", input: Parts)).MustSucceed();
 
-        (await ReleaseAsync("", "long")).MustSucceed().MustSay("Not passed on this source yet: load, native,");
+        (await ReleaseAsync("", "long")).MustSucceed().MustSay("Not passed on this source yet: own-controllers, load, native,");
         Assert.Equal(["seeds", "etcd", "packages", "machines"], await RanAsync());
 
-        (await ReleaseAsync("", "")).MustFail().MustSay("✗ load").MustSay("16 passed, 1 failed");
-        Assert.Equal(["load", "native", "native", "native", "upgrade", "cloud", "sick-disks", "remedies", "power-cuts"], await RanAsync());
+        (await ReleaseAsync("", "")).MustFail().MustSay("✗ load").MustSay("18 passed, 1 failed");
+        Assert.Equal(["own-controllers", "load", "native", "native", "native", "upgrade", "cloud", "sick-disks", "remedies", "power-cuts"],
+            await RanAsync());
 
         (await ReleaseAsync("touch artifacts/mended;", "")).MustSucceed().MustSay("All parts have passed");
         Assert.Equal(["load"], await RanAsync());

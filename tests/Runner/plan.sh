@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Turns the arguments of `./mk test` into a plan: one line "order group project[,project]... [filter]" for each run of `dotnet test`.
 # Groups start in this order. Those of the order cluster-N run a whole cluster with real nodes, and take turns. The others start beside them.
-# The filters of a project complement each other, so every test is in exactly one group of `./mk test` or `./mk test long`.
+# The filters of a project complement each other, so every test is in exactly one group of `./mk test` or `./mk test release`.
 
 root_projects='Privileged|Integration|EndToEnd'
 default_parts=(quick clusters privileged integration e2e)
@@ -28,9 +28,10 @@ plan_part() { # name of a part, in lower case
     unit) echo "3 Unit $(unit_projects)" ;;
     architecture) echo "3 Architecture Architecture" ;;
     twins) echo "3 Twins Twins" ;;
-    clusters) echo "4 Clusters Clusters" ;;
+    clusters) echo "4 Clusters Clusters Part!=long" ;;
+    own-controllers) echo "4 OwnControllers Clusters Part=long" ;;
     testing)
-      echo "3 Testing Testing,Clusters FullyQualifiedName!~MiniKube.Store."
+      echo "3 Testing Testing,Clusters Part!=long&FullyQualifiedName!~MiniKube.Store."
       [ "$EUID" != 0 ] || echo "4 Privileged-Testing Privileged FullyQualifiedName~MiniKube.Testing."
       ;;
     e2e | endtoend)

@@ -30,7 +30,7 @@ compile() { # project or solution, options
   return 1
 }
 
-needs_bundle() { [ -n "${native:-}" ] || has_project 'Integration|EndToEnd'; }
+needs_bundle() { [ -n "${native:-}" ] || has_project 'Integration|EndToEnd' || has_group OwnControllers; }
 
 # The bundle has the executables in machine code. As a part of the solution it is made while the tests are compiled.
 projects_to_build() {
