@@ -34,6 +34,8 @@ internal sealed class Settling(RunState run, TimeSpan quiet, TimeSpan timeout) :
     /// <summary>An operator in a crash loop would never let the cluster rest.</summary>
     public override bool Interrupts => run.Seen.Exits.Count >= _maxExits;
 
+    private int MaxWrites => (run.Experiment.UsualWrites * RunState.LoopFactor) + RunState.SpareWrites;
+
     public override IStep? Next(IStep? last)
     {
         if (last is null) _maxExits = run.Seen.Exits.Count + RunState.MaxExitsInOneWait;
@@ -41,8 +43,7 @@ internal sealed class Settling(RunState run, TimeSpan quiet, TimeSpan timeout) :
         {
             null or Until => Begin(),
             Readying { Problem: { } problem } => Judge(new(false, 0, problem)),
-            Readying => new AwaitRest(quiet, timeout, run.Watches == true,
-                (run.Experiment.UsualWrites * RunState.LoopFactor) + RunState.SpareWrites) { SeeksLoop = true },
+            Readying => new AwaitRest(quiet, timeout, run.Watches == true, MaxWrites) { SeeksLoop = true },
             Rested { Rest.AtRest: true, Loop: { } loop } when !run.AlwaysComputes => Judge(RestDespite(loop)),
             Rested { Rest.AtRest: true } rested when run.IsAtWork(rested) || !run.Seen.IsReady => Judge(null),
             Rested rested => Judge(rested.Rest),
