@@ -95,7 +95,12 @@ public sealed class OwnControllerTests(ITestOutputHelper output)
         var options = new ExploreOptions
         {
             MoreOnly = Environment.GetEnvironmentVariable("MK_SEARCH_ONLY") is { } only ? [only] : ShortForm,
-            Patience = TimeSpan.FromSeconds(3),
+
+            // A StatefulSet that shrinks before its second pod is made rightly leaves the second volume unused.
+            Skip = ["next edit right after create controllerrevisions.apps *"],
+
+            // As in Kubernetes, the deletion of a namespace begins after five seconds.
+            Patience = TimeSpan.FromSeconds(8),
             Timeout = TimeSpan.FromMinutes(5),
         };
 
