@@ -23,10 +23,11 @@ public sealed class ExploreTests(BareCluster shared) : IClassFixture<BareCluster
         });
 
         result.ThrowIfFound();
-        Assert.Equal(["error at create secrets default/*"], result.Faults);
+        Assert.Equal(["error at create secrets default/*", "error at list configmaps default", "error at list secrets default"],
+            result.Faults);
         Assert.Equal(["secrets default/a-*: data.random"], result.Noise);
         Assert.Empty(result.NotFired);
-        Assert.StartsWith("The operator ended by itself in the run with \"error at create secrets default/*\": (threw ",
+        Assert.StartsWith("The operator ended by itself in the run with \"error at create secrets default/*\" and 1 other: (threw ",
             Assert.Single(result.Warnings), StringComparison.Ordinal);
     }
 
