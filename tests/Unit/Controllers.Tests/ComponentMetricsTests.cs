@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Machinery.Client.Rest;
@@ -34,6 +35,21 @@ public sealed class ComponentMetricsTests
         Assert.Null(Of("depth"));
 
         string? Of(string name) => Value($"workqueue_{name}{{name=\"measured\"}}");
+    }
+
+    [Fact]
+    public void Gauges_that_end_during_a_scrape_do_not_fail_it_and_leave_no_series()
+    {
+        using var export = new ComponentMetrics(_metrics);
+        var meter = new Meter("MiniKube.Client");
+        meter.CreateObservableGauge("ends_while_it_is_read", () =>
+        {
+            meter.Dispose();
+            return 1.0;
+        });
+        meter.CreateObservableGauge("ends_before_it_is_read", () => 1.0);
+
+        Assert.DoesNotContain("_it_is_read 1", _metrics.Render());
     }
 
     [Fact]

@@ -19,7 +19,8 @@ public sealed class ComponentMetrics : IDisposable
         {
             if (instrument.Meter.Name == ClientMeter) listener.EnableMeasurementEvents(instrument, new Export(registry, instrument));
         };
-        _listener.SetMeasurementEventCallback<double>((_, value, tags, export) => ((Export)export!).Record(value, tags));
+        // An instrument that ends during a scrape may still be read, without its state.
+        _listener.SetMeasurementEventCallback<double>((_, value, tags, export) => (export as Export)?.Record(value, tags));
         _listener.MeasurementsCompleted = (_, export) => (export as Export)?.End();
         _listener.Start();
         registry.Rendering += _listener.RecordObservableInstruments;
@@ -34,8 +35,10 @@ public sealed class ComponentMetrics : IDisposable
     /// <summary>Copies one instrument, whose measurements must all have the same tags in the same order.</summary>
     private sealed class Export(MetricRegistry registry, Instrument instrument)
     {
+        private readonly Lock _gate = new();
         private Metric? _metric;
         private string[]? _gaugeLabels;
+        private bool _ended;
 
         public void Record(double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
         {
@@ -50,8 +53,12 @@ public sealed class ComponentMetrics : IDisposable
                     counter.With(labels).Add(value);
                     break;
                 case Gauge gauge:
-                    _gaugeLabels = labels;
-                    gauge.With(labels).Set(value);
+                    lock (_gate)
+                    {
+                        _gaugeLabels = labels;
+                        if (!_ended) gauge.With(labels).Set(value);
+                    }
+
                     break;
             }
         }
@@ -59,7 +66,11 @@ public sealed class ComponentMetrics : IDisposable
         /// <summary>Removes the series of a gauge, so that a process that has stopped leading does not report its last value.</summary>
         public void End()
         {
-            if (_metric is Gauge gauge && _gaugeLabels is { } labels) gauge.Remove(labels);
+            lock (_gate)
+            {
+                _ended = true;
+                if (_metric is Gauge gauge && _gaugeLabels is { } labels) gauge.Remove(labels);
+            }
         }
 
         private Metric Create(string[] labels)
