@@ -37,13 +37,12 @@ public sealed class PausedLeaderTests : IAsyncLifetime
                 new JsonArray(new JsonObject { ["key"] = "only", ["value"] = "one", ["effect"] = "NoSchedule" })
             });
         await CreateNodeAsync("of-two", new JsonObject { ["taints"] = new JsonArray(), ["unschedulable"] = true });
-        await using var one = StartScheduler("one", "TaintToleration");
-        await one.WaitUntilAsync(() => IsHeldByAsync("one"));
-        await using var two = StartScheduler("two", "NodeUnschedulable");
         await CreatePodsAsync();
+        await using var one = StartScheduler("one", "TaintToleration");
         await one.WaitUntilAsync(async () => await BoundToAsync("of-one") > 0);
 
         Signal.Stop.Send(one.Id);
+        await using var two = StartScheduler("two", "NodeUnschedulable");
         await two.WaitUntilAsync(async () => await IsHeldByAsync("two") && await BoundToAsync("of-two") > 0);
         var before = await BoundToAsync("of-one");
         Signal.Continue.Send(one.Id);
