@@ -122,6 +122,32 @@ public sealed class CriPullTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_layers_of_a_damaged_configuration_are_collected_before_the_next_pull_can_count_on_them()
+    {
+        await _node.StartAsync();
+        var name = _registry.Publish("app", Layers);
+        var image = await _node.PullAsync(name);
+        foreach (var file in Directory.GetFiles($"{_node.Root}/io.containerd.content.v1.content/blobs/sha256"))
+            await File.WriteAllBytesAsync(file, []);
+        await _node.StopAsync();
+        await _node.StartAsync();
+        var path = $"/v2/app/blobs/{image.Id}";
+        var send = _registry.Routes[path];
+        string[]? leftOver = null;
+        _registry.Routes[path] = http =>
+        {
+            leftOver ??= _node.Unpacked("lower");
+            return send(http);
+        };
+
+        await _node.PullAsync(name);
+
+        Assert.NotNull(leftOver);
+        Assert.Empty(leftOver);
+        RequireFiles();
+    }
+
+    [Fact]
     public async Task A_damaged_layer_that_two_images_share_is_pulled_again_for_both()
     {
         await _node.StartAsync();

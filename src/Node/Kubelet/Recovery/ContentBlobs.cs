@@ -47,6 +47,10 @@ internal sealed class ContentBlobs(GrpcChannel channel, ContainerdFolder folder)
             }
         }
 
+        // Nothing refers to the layers of a removed configuration. A pull skips the layers that exist, but does not keep them from the
+        // garbage collector, so it could succeed and leave an image without files (containerd's issue 3787).
+        if (damaged.Count > 0) await ContainerdCollector.RunAsync(channel, cancellationToken);
+
         // A file without a record is used too, if a pull needs its digest.
         var unrecorded = folder.BlobDigests().Except(digests).Count(digest => !IsIntact(digest));
         return damaged.Count + unrecorded > 0;

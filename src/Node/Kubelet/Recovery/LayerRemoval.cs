@@ -36,10 +36,7 @@ internal sealed class LayerRemoval(GrpcChannel channel, CriRuntime runtime, Unpa
             await deletion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // its owner may have been faster
         }
 
-        // Only the deletion of a lease can wait for the garbage collector.
-        var id = UnpackedLayers.Temporary + Guid.NewGuid();
-        await _leases.CreateAsync(new() { Id = id }, options);
-        await _leases.DeleteAsync(new() { Id = id, Sync = true }, options);
+        await ContainerdCollector.RunAsync(channel, cancellationToken);
     }
 
     private async Task<IEnumerable<string>> ListRunningAsync(CancellationToken cancellationToken)
