@@ -60,8 +60,9 @@ public sealed class GuestTests(PackageFixture packages) : IAsyncLifetime
         await _guest.DoAsync($"start {packages.Deb}");
         (await _guest.MustRunAsync("stat --file-system --format %T /sys/fs/cgroup")).MustSay("cgroup2fs");
         await _guest.MustRunAsync(command);
-        await _guest.MustRunAsync(
-            "kubectl --kubeconfig /var/lib/mk/conf/admin.conf apply -f /usr/share/doc/minikube-mk/examples/web.yaml");
+        // The probe makes the web server fork, and this kernel panics if a process is killed in a fork, as it can be at a reboot.
+        await _guest.MustRunAsync("sed /readinessProbe:/,/periodSeconds:/d /usr/share/doc/minikube-mk/examples/web.yaml"
+            + " | kubectl --kubeconfig /var/lib/mk/conf/admin.conf apply -f -");
     }
 
     private async Task PodsAreLimitedAndMeasuredAsync()
