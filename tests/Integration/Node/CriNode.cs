@@ -34,6 +34,7 @@ internal sealed class CriNode : IAsyncDisposable
         Directory.CreateDirectory(Root);
         await RunAsync("mount", "-o", "loop,commit=600", _folder["disk"], Root);
         _containerd = await RunningContainerd.StartAsync(Paths, environment: environment);
+        _channel?.Dispose(); // not earlier, because an interrupted pull still uses it
         _channel = CriRuntime.Connect(Paths.ContainerdSocket(1));
         var runtime = new CriRuntime(_channel, TimeProvider.System);
         await _containerd.WaitUntilAsync(() => RespondsAsync(runtime));
@@ -76,13 +77,13 @@ internal sealed class CriNode : IAsyncDisposable
         _containerd.Kill();
         await _containerd.DisposeAsync();
         _containerd = null;
-        _channel?.Dispose();
         await RunAsync("umount", "--recursive", Root);
     }
 
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
+        _channel?.Dispose();
         _folder.Dispose();
     }
 

@@ -255,7 +255,6 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     [InlineData("\nserver = secret", "hosts.toml is not valid at line 2")]
     public Task A_mistake_in_the_configuration_is_named(string hostsToml, string reason)
     {
-        // Not the address of the registry: the file stays, and a later test may get the same port.
         node.Configure("mistaken.example", hostsToml);
         return RefusesAsync("mistaken.example/app:1", reason);
     }

@@ -13,10 +13,13 @@ namespace MiniKube.Integration.Tests.Node;
 /// <summary>A registry that sends whatever a test tells it to. The repository <c>private</c> requires credentials.</summary>
 internal sealed class ScriptedRegistry(WebApplication app) : IAsyncDisposable
 {
+    private static readonly ConcurrentDictionary<string, bool> UsedAddresses = new(StringComparer.Ordinal);
+
     public ConcurrentDictionary<string, RequestDelegate> Routes { get; } = new(StringComparer.Ordinal);
 
     public string Address => new Uri(app.Urls.First()).Authority;
 
+    /// <summary>Each registry gets a new address, because tests that share a node must not find each other's images.</summary>
     public static async Task<ScriptedRegistry> StartAsync()
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
@@ -25,7 +28,9 @@ internal sealed class ScriptedRegistry(WebApplication app) : IAsyncDisposable
         var registry = new ScriptedRegistry(app);
         app.Run(registry.RespondAsync);
         await app.StartAsync();
-        return registry;
+        if (UsedAddresses.TryAdd(registry.Address, true)) return registry;
+        await registry.DisposeAsync();
+        return await StartAsync();
     }
 
     /// <summary>Returns an archive that no other test has.</summary>
