@@ -55,10 +55,19 @@ internal sealed class MvccStore : IDisposable
 
     public void Publish()
     {
+        PublishView();
+        RemoveCompactedValues();
+    }
+
+    /// <summary>The first half of <see cref="Publish"/>. Older views keep their values.</summary>
+    public void PublishView()
+    {
         _tree.Freeze();
         Volatile.Write(ref _view, Working());
-        _pins.Flush();
     }
+
+    /// <summary>The second half of <see cref="Publish"/>. A reader that misses a value must be able to get the new view by now.</summary>
+    public void RemoveCompactedValues() => _pins.Flush();
 
     /// <summary>What readers see now, with values that are kept until the result is disposed. Any thread.</summary>
     public PinnedView Pin() => new(() => View, _pins);

@@ -81,10 +81,11 @@ internal sealed partial class StoreStateMachine : IStateMachine, IHashedState, I
 
     public void CompleteBatch(ulong appliedIndex)
     {
-        _keys.Publish();
+        _keys.PublishView();
         _leases.ForgetEnded();
         if (_hasUnseen) _listener?.Reset(View);
         else _listener?.Publish(View, _unpublished);
+        _keys.RemoveCompactedValues();
         _hasUnseen = false;
         _unpublished.Clear();
     }
