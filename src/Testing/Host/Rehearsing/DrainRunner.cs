@@ -107,9 +107,10 @@ internal sealed class DrainRunner(CopyCluster cluster, CopyFacts facts, IEnumera
             hasChanged = true;
             if (webhook.Dependents.ContainsKey(during.WorkloadOf(backends[0])))
             {
-                foreach (var pod in backends.Where(pod => _nodesToDrain.Contains(CopySnapshot.NodeOf(pod))))
+                foreach (var pod in backends.FindAll(pod => _nodesToDrain.Contains(CopySnapshot.NodeOf(pod))))
                 {
-                    if (evictedEarly.Add(pod.Uid)) await TryEvictAsync(pod, cancellationToken);
+                    // A request in flight can still see the evicted pod, so that pod must never count as started.
+                    if (evictedEarly.Add(pod.Uid) && await TryEvictAsync(pod, cancellationToken) is null) backends.Remove(pod);
                 }
             }
 

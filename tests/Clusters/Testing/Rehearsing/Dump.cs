@@ -40,6 +40,9 @@ internal sealed class Dump
     /// <summary>The annotations of the pods that are added next, in YAML.</summary>
     public string Annotations { get; set; } = "";
 
+    /// <summary>Is called when the copy is at rest, and after each fault.</summary>
+    public Action<CopyAdmission>? Observe { get; set; }
+
     /// <summary>What the last rehearsal has said about the copy at rest.</summary>
     public RehearsalMessage Start { get; private set; } = new();
 
@@ -134,7 +137,12 @@ internal sealed class Dump
         await using var cluster = await CopyCluster.StartAsync([.. _objects, .. _pods], $"{folder.Path}/copy", new ClusterLog(), default);
         List<RehearsalMessage> messages = [];
         var request = new RehearsalRequest(faults, Unread, 0, 0, KeepIn: null) { HasAutoscaler = HasAutoscaler };
-        await new Rehearsal(cluster, request, messages.Add).RunAsync(Changes.ConvertAll(Json), CancellationToken.None);
+        var rehearsal = new Rehearsal(cluster, request, message =>
+        {
+            messages.Add(message);
+            Observe?.Invoke(cluster.Admission);
+        });
+        await rehearsal.RunAsync(Changes.ConvertAll(Json), CancellationToken.None);
         Start = messages[0];
         return messages.TakeLast(faults.Count).SelectMany(message => message.Outcome!.Verdicts)
             .OrderByDescending(verdict => verdict.Harm)

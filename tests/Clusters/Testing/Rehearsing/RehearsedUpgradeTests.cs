@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Simulated;
 using static MiniKube.Testing.Tests.Rehearsing.Dump;
 
@@ -103,6 +105,23 @@ public sealed class RehearsedUpgradeTests
         Assert.Equal(["policy: down until somebody acts (webhook)", "web: down until somebody acts (webhook)"], Lines(verdicts));
         Assert.Equal(CauseCategory.AffectsCluster, verdicts["policy"].Category);
         Assert.Equal(verdicts["policy"].Cause, verdicts["web"].Cause);
+    }
+
+    [Fact]
+    public async Task A_pod_that_is_evicted_while_it_starts_never_answers_a_request_that_still_sees_it()
+    {
+        var dump = new Dump().Set("ReplicaSet", "policy", "n1 n2").Webhook().Set("ReplicaSet", "web", "n2 n3");
+        Pod? replacement = null;
+        List<bool> hasStarted = [];
+        dump.Observe = copy =>
+        {
+            replacement ??= copy.Volumes!.PodsByNode["n3"].FirstOrDefault(pod => pod.Labels["app"] == "policy");
+            if (replacement is not null) hasStarted.Add(copy.Webhooks.HasStarted(replacement));
+        };
+
+        await dump.UpgradeAsync();
+
+        Assert.Equal([false, false, false], hasStarted);
     }
 
     [Theory]
