@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
@@ -134,7 +135,7 @@ public sealed record ProxyOptions
     }
 
     /// <summary>The addresses of this node, except those on the loopback interface, which include the load balancer addresses.</summary>
-    private static IEnumerable<IPAddress> OwnAddresses() => NetworkInterface.GetAllNetworkInterfaces()
+    private static IEnumerable<IPAddress> OwnAddresses() => NetworkLinks.All()
         .Where(link => link.NetworkInterfaceType != NetworkInterfaceType.Loopback)
         .SelectMany(link => link.GetIPProperties().UnicastAddresses.Select(unicast => unicast.Address));
 }

@@ -1,4 +1,5 @@
 using System.Net.NetworkInformation;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Tls;
 
@@ -24,7 +25,7 @@ internal static class HardwareRecord
 
     /// <returns>Null if there is no record for this address.</returns>
     public static bool? Matches(string address, ClusterPaths paths) =>
-        Matches(RegularFiles.ReadEnd(FileOf(paths)), address, NetworkInterface.GetAllNetworkInterfaces().Select(MacOf), MachineId);
+        Matches(RegularFiles.ReadEnd(FileOf(paths)), address, NetworkLinks.All().Select(MacOf), MachineId);
 
     internal static bool? Matches(string? record, string address, IEnumerable<string?> macs, string machineId) =>
         record?.Split('\n') is [var saved, var mac, var id, ""] && saved == address ? id == machineId && macs.Contains(mac) : null;

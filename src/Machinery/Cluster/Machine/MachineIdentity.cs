@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster.Machine;
@@ -35,7 +36,7 @@ public static class MachineIdentity
         : answersElsewhere ? Standing.Copy
         : isSameHardware == true ? Standing.Moved : Standing.Unproven;
 
-    internal static NetworkInterface? FindLink(string address) => Array.Find(NetworkInterface.GetAllNetworkInterfaces(),
+    internal static NetworkInterface? FindLink(string address) => Array.Find(NetworkLinks.All(),
         link => link.GetIPProperties().UnicastAddresses.Any(own => own.Address.ToString() == address));
 
     /// <summary>Whether a server has the certificate of the node. No client certificate is sent, because an old copy's has expired.

@@ -1,6 +1,7 @@
 using System.Net.NetworkInformation;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting;
 
 namespace MiniKube.Machinery.Cluster.Network;
 
@@ -85,7 +86,7 @@ internal static class BridgeNetwork
 
     /// <summary>/sys may show the devices of another network namespace, if it was mounted there.</summary>
     private static NetworkInterface? FindMachineDevice() =>
-        NetworkInterface.GetAllNetworkInterfaces().FirstOrDefault(i => i.Name == MachineDevice);
+        NetworkLinks.All().FirstOrDefault(i => i.Name == MachineDevice);
 
     private static bool Exists(string ns) => File.Exists("/run/netns/" + ns);
 

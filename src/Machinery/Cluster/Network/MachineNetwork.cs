@@ -3,6 +3,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Network;
@@ -43,7 +44,7 @@ public static partial class MachineNetwork
     public static void CheckPool(IReadOnlyList<string> pool) => CheckPool(pool, TakenAddresses());
 
     /// <summary>The subnet of one of this machine's addresses. Null unless its link has MAC addresses, which a VPN does not.</summary>
-    internal static IPNetwork? EthernetSubnet(string address) => NetworkInterface.GetAllNetworkInterfaces()
+    internal static IPNetwork? EthernetSubnet(string address) => NetworkLinks.All()
         .Where(link => link.NetworkInterfaceType is NetworkInterfaceType.Ethernet or NetworkInterfaceType.Wireless80211)
         .SelectMany(link => link.GetIPProperties().UnicastAddresses).FirstOrDefault(own => own.Address.ToString() == address) is { } found
         ? new IPNetwork(found.Address, found.PrefixLength)
@@ -76,7 +77,7 @@ public static partial class MachineNetwork
         .Concat(link.GatewayAddresses.Select(gateway => (gateway.Address, "a router or a node that this machine sends packets to")));
 
     /// <param name="withLoopback">The loopback device has the load balancer addresses that this machine answers for.</param>
-    private static IEnumerable<IPInterfaceProperties> Links(bool withLoopback = true) => NetworkInterface.GetAllNetworkInterfaces()
+    private static IEnumerable<IPInterfaceProperties> Links(bool withLoopback = true) => NetworkLinks.All()
         .Where(link => withLoopback || link.NetworkInterfaceType != NetworkInterfaceType.Loopback).Select(link => link.GetIPProperties());
 
     [GeneratedRegex("\"mtu\": [0-9]+")]

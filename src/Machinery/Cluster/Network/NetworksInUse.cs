@@ -1,9 +1,9 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Network;
@@ -67,7 +67,7 @@ internal static partial class NetworksInUse
         Subnet().Matches(json).Select(match => Parse(match.Groups[1].Value)).OfType<IPNetwork>().Select(n => new UsedNetwork(n, file));
 
     private static IEnumerable<UsedNetwork> OfDevices() =>
-        from device in NetworkInterface.GetAllNetworkInterfaces()
+        from device in NetworkLinks.All()
         from own in device.GetIPProperties().UnicastAddresses
         where own.Address.AddressFamily == AddressFamily.InterNetwork
         select new UsedNetwork(new IPNetwork(own.Address, own.PrefixLength), $"the device {device.Name}");

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Node.Kubelet.Registration;
@@ -51,7 +52,7 @@ public static class NodeIps
     }
 
     /// <summary>The first global address of an interface that is not down; null if there is none.</summary>
-    public static string? OfInterfaces(AddressFamily family) => NetworkInterface.GetAllNetworkInterfaces()
+    public static string? OfInterfaces(AddressFamily family) => NetworkLinks.All()
         .Where(i => i.OperationalStatus != OperationalStatus.Down && i.NetworkInterfaceType != NetworkInterfaceType.Loopback)
         .SelectMany(i => i.GetIPProperties().UnicastAddresses).Select(a => a.Address)
         .FirstOrDefault(a => a.AddressFamily == family && !a.IsIPv6LinkLocal && a.GetAddressBytes() is not [169, 254, _, _])?.ToString();

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy.LoadBalancers;
@@ -46,7 +47,7 @@ public sealed class AddressAnnouncer(string nodeName, ILogger log)
     {
         using var socket = new Socket(AddressFamily.Packet, SocketType.Dgram, ProtocolType.Unspecified);
         socket.SendTimeout = SendTimeoutMilliseconds;
-        foreach (var link in NetworkInterface.GetAllNetworkInterfaces().Where(l => l.NetworkInterfaceType == NetworkInterfaceType.Ethernet))
+        foreach (var link in NetworkLinks.All().Where(l => l.NetworkInterfaceType == NetworkInterfaceType.Ethernet))
         {
             var (properties, mac) = (link.GetIPProperties(), link.GetPhysicalAddress().GetAddressBytes());
             var networks = properties.UnicastAddresses.Select(own => new IPNetwork(own.Address, own.PrefixLength)).ToList();
