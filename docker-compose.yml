@@ -34,7 +34,7 @@ services:
       context: .
       dockerfile: deploy/images/Dockerfile
       args:
-        SDK: ${MK_SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:10.0}
+        SDK: ${MK_SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:11.0}
         DEBIAN: ${MK_DEBIAN_IMAGE:-debian:bookworm-slim}
     command: sleep 36500d
     hostname: control-plane

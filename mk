@@ -15,7 +15,7 @@ say() { printf '%s\n' "$*" >&2; }
 
 require_dotnet() {
   use_dotnet sdk && return
-  say "error: the .NET 10 SDK is required, but it was not found in DOTNET_ROOT, on the PATH or in ~/.dotnet"
+  say "error: the .NET 11 SDK is required, but it was not found in DOTNET_ROOT, on the PATH or in ~/.dotnet"
   exit 1
 }
 

@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: deploy/packages/release "$GITHUB_REF_NAME"
       - uses: softprops/action-gh-release@v3
         with:

@@ -1,7 +1,7 @@
 # One image for all containers of the cluster. `docker compose up` builds it.
 # `--target simulated` builds another image, of a simulated cluster; see docs/test/ci.md.
 # Without access to an image registry, create the base images with deploy/images/base.
-ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0
+ARG SDK=mcr.microsoft.com/dotnet/sdk:11.0
 ARG DEBIAN=debian:bookworm-slim
 
 # Separates the commit from the sources, so that a commit that changes none of them compiles nothing.

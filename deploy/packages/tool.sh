@@ -14,7 +14,7 @@ pack() { # package ID, package type, runtime, folder
     <description>A $summary.</description>
     <packageTypes><packageType name="$2" /></packageTypes>
   </metadata>
-  <files><file src="${4##*/}/**" target="tools/net10.0/$3" /></files>
+  <files><file src="${4##*/}/**" target="tools/net11.0/$3" /></files>
 </package>
 END
   quietly dotnet pack "$4.nuspec" --output "$work"

@@ -14,7 +14,7 @@ public sealed class WrapperTests : IAsyncLifetime
 
     public async Task InitializeAsync() => (await Shell.RunAsync($$"""
         set -e; cd {{_folder}}
-        mkdir -p bin home/.dotnet/sdk/10.0.100 home/.dotnet/shared/Microsoft.AspNetCore.App/10.0.0
+        mkdir -p bin home/.dotnet/sdk/11.0.100 home/.dotnet/shared/Microsoft.AspNetCore.App/11.0.0
         mkdir -p tree/src tree/protos tree/deploy/manifests tree/tests
         (cd {{LocalClusterFixture.Root}}; cp -r --parents mk VERSION global.json Directory.Build.props .gitattributes deploy/bundle {{_folder}}/tree)
         printf '#!/bin/sh\nexit 1\n' >bin/dotnet

@@ -11,7 +11,7 @@ inputs:
   accept:
     description: The file of known findings that do not fail the job, relative to the working directory.
   mk:
-    description: The path of mk. The default is the mk on the PATH. Without one, the Action builds mk, which needs the .NET 10 SDK.
+    description: The path of mk. The default is the mk on the PATH. Without one, the Action builds mk, which needs the .NET 11 SDK.
   working-directory:
     description: The folder in which the search runs.
     default: .

@@ -74,7 +74,7 @@ internal static class HostProgram
 
     /// <summary>What the user can do if a host of this kind does not start.</summary>
     public static string Hint(string program) =>
-        IsAssembly(program) ? $"\nOn {Runtime}, the host needs the ASP.NET Core 10 runtime in {DotnetRoot}." : "";
+        IsAssembly(program) ? $"\nOn {Runtime}, the host needs the ASP.NET Core 11 runtime in {DotnetRoot}." : "";
 
     /// <summary>NuGet may leave a file without the permission to execute it, in a folder that cannot be changed. This copies the
     /// executable to another folder. One that is not native gets a link to its assembly, which leads it to all other files.</summary>
