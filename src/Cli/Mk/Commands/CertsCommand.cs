@@ -27,9 +27,10 @@ public static class CertsCommand
             var (now, all) = (time.GetUtcNow(), CertificateInventory.Read(paths));
             await Console.Out.WriteLineAsync(TextTable.Format(["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "CERTIFICATE AUTHORITY"],
                 all.Where(c => c.Authority is not null)
-                    .Select(c => new[] { c.Name, Date(c.Expires), Left(c.Expires - now), c.Authority! })));
+                    .Select(c => new[] { c.Name, Date(c.Expires), Left(c.Expires - now), c.Authority! })), CancellationToken.None);
             await Console.Out.WriteAsync(TextTable.Format(["CERTIFICATE AUTHORITY", "EXPIRES", "RESIDUAL TIME"],
-                all.Where(c => c.Authority is null).Select(c => new[] { c.Name, Date(c.Expires), Left(c.Expires - now) })));
+                all.Where(c => c.Authority is null).Select(c => new[] { c.Name, Date(c.Expires), Left(c.Expires - now) })),
+                CancellationToken.None);
         });
         return command;
     }
@@ -63,7 +64,7 @@ public static class CertsCommand
             var pki = new ClusterPki(cluster.Paths, time, progress) { Validity = period };
             var renewed = pki.Renew(PkiPlan.Local(cluster.Spec));
             await cluster.Kind.Commands().RenewContextAsync(cluster.Paths, progress, cancellationToken);
-            await Console.Out.WriteLineAsync($"{renewed} certificates renewed");
+            await Console.Out.WriteLineAsync($"{renewed} certificates renewed", CancellationToken.None);
             if (pki.HasSkippedNode) throw new CommandException("some nodes still have their old certificates");
         });
         return command;
@@ -76,7 +77,7 @@ public static class CertsCommand
             throw new CommandException("on a worker, --validity must be between 10m and 8760h, because the cluster signs its certificates");
         await using var node = cluster.ConnectAsNode();
         await new NodeCredentials(worker, cluster.Paths, time) { Validity = validity }.RenewAsync(node, cancellationToken);
-        await Console.Out.WriteLineAsync("3 certificates renewed");
+        await Console.Out.WriteLineAsync("3 certificates renewed", CancellationToken.None);
     }
 
     private static string Date(DateTimeOffset date) => date.ToString("MMM dd, yyyy HH:mm 'UTC'", CultureInfo.InvariantCulture);

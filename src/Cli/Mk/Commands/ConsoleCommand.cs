@@ -26,10 +26,12 @@ public static class ConsoleCommand
                 ?? throw new CommandException("the console has not started yet; see `mk logs console`");
             if (!cluster.Processes.Any(p => p.Spec.Kind == ProcessKind.Console && p.IsRunning))
                 await Console.Error.WriteLineAsync(Installation.Hint(
-                    "warning: the console is not running; see `mk logs console`, or start it with `mk start console`"));
-            await Console.Out.WriteLineAsync(url);
+                    "warning: the console is not running; see `mk logs console`, or start it with `mk start console`"),
+                    CancellationToken.None);
+            await Console.Out.WriteLineAsync(url, CancellationToken.None);
             if (cluster.Spec is { Machine.Address: var address, ConsolePort: var port })
-                await Console.Error.WriteLineAsync($"From another computer, first run: ssh -L {port}:127.0.0.1:{port} {address}");
+                await Console.Error.WriteLineAsync($"From another computer, first run: ssh -L {port}:127.0.0.1:{port} {address}",
+                    CancellationToken.None);
             return 0;
         });
         return command;

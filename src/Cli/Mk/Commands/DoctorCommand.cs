@@ -33,9 +33,11 @@ public static class DoctorCommand
             var findings = hasCluster
                 ? Examination.Of(await FactsReader.ReadAsync(LocalCluster.Open(paths, time), time, cancellationToken))
                 : await ExamineMachineAsync(paths, time, cancellationToken);
-            await Console.Out.WriteAsync(result.GetValue(output) is null ? Diagnosis.Text(findings) : Diagnosis.Metrics(findings));
+            await Console.Out.WriteAsync(result.GetValue(output) is null ? Diagnosis.Text(findings) : Diagnosis.Metrics(findings),
+                CancellationToken.None);
             if (result.GetValue(output) is null && ClusterSpec.Load(paths) is { IsWorker: true })
-                await Console.Out.WriteLineAsync("\nA worker may not read the cluster's objects. Check those on the control plane.");
+                await Console.Out.WriteLineAsync("\nA worker may not read the cluster's objects. Check those on the control plane.",
+                    CancellationToken.None);
             if (!hasCluster)
                 throw new CommandException($"no cluster found in {paths.Root}, so only this machine was checked; start one with `mk up`");
             return findings.SelectMany(f => f.Findings).Any(f => f.Severity == Severity.Error) ? 1 : 0;

@@ -57,7 +57,7 @@ public static class DrillCommand
         command.WorksEverywhere();
         command.SetAction((result, _) => Console.Out.WriteAsync(result.GetValue(output) is null
             ? TextTable.Format(["NAME", "WHAT HAPPENS"], DrillCatalogue.All.Select(d => new[] { d.Name, d.Title }))
-            : DrillDocuments.List(DrillCatalogue.All) + "\n"));
+            : DrillDocuments.List(DrillCatalogue.All) + "\n", CancellationToken.None));
         return command;
     }
 
@@ -119,19 +119,19 @@ public static class DrillCommand
             if (drill.Obstacle(cluster) is { } obstacle)
             {
                 if (drills.Count == 1) throw new CommandException(obstacle);
-                await (isJson ? Console.Error : text).WriteLineAsync($"\nSkipped: {obstacle}");
+                await (isJson ? Console.Error : text).WriteLineAsync($"\nSkipped: {obstacle}", CancellationToken.None);
                 continue;
             }
 
             reports.Add(await runner.RunAsync(drill, cancellationToken));
-            await text.WriteAsync(DrillText.Summary(reports[^1]));
-            await json.WriteLineAsync(DrillDocuments.Verdict(reports[^1]));
+            await text.WriteAsync(DrillText.Summary(reports[^1]), CancellationToken.None);
+            await json.WriteLineAsync(DrillDocuments.Verdict(reports[^1]), CancellationToken.None);
             if (folder is not null) ReportFiles.Write(folder, reports);
         }
 
         if (reports.Count > 1)
-            await text.WriteLineAsync($"\n{reports.Count(r => r.Passed)} of {reports.Count} drills passed");
-        if (folder is not null) await text.WriteLineAsync($"Report: {Path.Combine(folder, ReportFiles.Page)}");
+            await text.WriteLineAsync($"\n{reports.Count(r => r.Passed)} of {reports.Count} drills passed", CancellationToken.None);
+        if (folder is not null) await text.WriteLineAsync($"Report: {Path.Combine(folder, ReportFiles.Page)}", CancellationToken.None);
         return reports;
     }
 }

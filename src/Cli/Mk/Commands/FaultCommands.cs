@@ -61,8 +61,9 @@ public static class FaultCommands
             foreach (var name in given)
             {
                 var healed = await cluster.Faults.HealAsync(name, cancellationToken);
-                foreach (var fault in healed) await Console.Out.WriteLineAsync($"{fault.Target} healed");
-                if (healed.Count == 0) await Console.Out.WriteLineAsync($"{name ?? "cluster"} has no faults to heal");
+                foreach (var fault in healed) await Console.Out.WriteLineAsync($"{fault.Target} healed", CancellationToken.None);
+                if (healed.Count == 0) await Console.Out.WriteLineAsync($"{name ?? "cluster"} has no faults to heal",
+                    CancellationToken.None);
             }
 
             return 0;
@@ -95,7 +96,7 @@ public static class FaultCommands
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             cluster.Kind.Targets().RequireOwn(cluster, command.Name, result.GetValue(names)!);
             foreach (var name in result.GetValue(names)!)
-                await Console.Out.WriteLineAsync($"{name}: {await act(cluster, name, result, cancellationToken)}");
+                await Console.Out.WriteLineAsync($"{name}: {await act(cluster, name, result, cancellationToken)}", CancellationToken.None);
             return 0;
         });
         return command;

@@ -46,7 +46,7 @@ public sealed partial class ImageCommand
             g.Key.Name, string.Concat(g.Key.Id.Split(':')[^1].Take(ShortId)), FormattableString.Invariant($"{g.Key.Bytes / 1e6:0.0}MB"),
             string.Join(',', g),
         ]);
-        await Console.Out.WriteAsync(TextTable.Format(["IMAGE", "ID", "SIZE", "NODES"], rows));
+        await Console.Out.WriteAsync(TextTable.Format(["IMAGE", "ID", "SIZE", "NODES"], rows), CancellationToken.None);
         return isComplete ? 0 : 1;
     }
 
@@ -64,9 +64,11 @@ public sealed partial class ImageCommand
             {
                 if (await images.RemoveAsync(reference, cancellationToken)) removed.Add(node);
             });
-            if (removed.Count > 0) await Console.Out.WriteLineAsync($"{reference} removed from {string.Join(", ", removed)}");
+            if (removed.Count > 0) await Console.Out.WriteLineAsync($"{reference} removed from {string.Join(", ", removed)}",
+                CancellationToken.None);
             else if (isComplete)
-                await Console.Error.WriteLineAsync(Installation.Hint($"error: image \"{reference}\" not found; see `mk image ls`"));
+                await Console.Error.WriteLineAsync(Installation.Hint($"error: image \"{reference}\" not found; see `mk image ls`"),
+                    CancellationToken.None);
             if (!isComplete || removed.Count == 0) exitCode = 1;
         }
 

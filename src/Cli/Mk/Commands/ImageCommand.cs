@@ -65,7 +65,8 @@ public sealed partial class ImageCommand(TimeProvider time)
             return async archive => await ShowAsync(await console.LoadAsync(archive, names, cancellationToken));
         var (cluster, nodes) = Open(result, "load IMAGE");
         if (names.Length == 0 && cluster.Kind.Targets().HasNodesElsewhere(cluster))
-            await Console.Error.WriteLineAsync("Warning: only this machine gets the image; repeat the command on the others that need it");
+            await Console.Error.WriteLineAsync("Warning: only this machine gets the image; repeat the command on the others that need it",
+                CancellationToken.None);
         return archive => LoadAsync(cluster, nodes, archive, cancellationToken);
     }
 
@@ -104,12 +105,15 @@ public sealed partial class ImageCommand(TimeProvider time)
         var outcomes = await Task.WhenAll(nodes.Select(async node =>
             (Node: cluster.Spec.NodeName(node), Error: await TryLoadAsync(cluster, node, archive, cancellationToken))));
         var loaded = string.Join(", ", outcomes.Where(o => o.Error is null).Select(o => o.Node));
-        foreach (var name in loaded.Length > 0 ? archive.FullNames : []) await Console.Out.WriteLineAsync($"{name} loaded into {loaded}");
+        foreach (var name in loaded.Length > 0 ? archive.FullNames : []) await Console.Out.WriteLineAsync($"{name} loaded into {loaded}",
+            CancellationToken.None);
         foreach (var (node, error) in outcomes.Where(o => o.Error is not null))
-            await Console.Error.WriteLineAsync($"error: {string.Join(", ", archive.FullNames)} not loaded into {node}: {error}");
+            await Console.Error.WriteLineAsync($"error: {string.Join(", ", archive.FullNames)} not loaded into {node}: {error}",
+                CancellationToken.None);
         if (loaded.Length > 0 && archive.FullNames.All(name => name.EndsWith(":latest", StringComparison.Ordinal)))
             await Console.Error.WriteLineAsync(
-                "Warning: pods ask a registry for the tag \"latest\", unless their imagePullPolicy is IfNotPresent or Never");
+                "Warning: pods ask a registry for the tag \"latest\", unless their imagePullPolicy is IfNotPresent or Never",
+                CancellationToken.None);
         return outcomes.All(o => o.Error is null);
     }
 

@@ -110,9 +110,9 @@ public static class ProcessCommands
             await SimulatedNodeCommands.RunAsync(cluster, verb, killsContainers?.Invoke(result) == false, simulated, cancellationToken);
             var real = result.GetValue(names)!.Where(name => !simulated.Contains(name)).ToList();
             foreach (var process in real.SelectMany(name => targets.ProcessesOf(cluster, verb, name)).ToList())
-                await Console.Out.WriteLineAsync($"{process.Name} {await act(process, result, cancellationToken)}");
+                await Console.Out.WriteLineAsync($"{process.Name} {await act(process, result, cancellationToken)}", CancellationToken.None);
             foreach (var node in real.Where(n => killsContainers?.Invoke(result) == true && cluster.NodeNumber(n) > 0))
-                await Console.Out.WriteLineAsync($"{node} lost {cluster.KillContainers(node)} pods");
+                await Console.Out.WriteLineAsync($"{node} lost {cluster.KillContainers(node)} pods", CancellationToken.None);
             return 0;
         });
         return command;

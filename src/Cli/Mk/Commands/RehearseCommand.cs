@@ -102,8 +102,9 @@ internal sealed class RehearseCommand(TimeProvider time)
             HasOneNode = copy.Nodes.Count == 1 && !canGrow,
             LacksBudgets = copy.Unread.Contains("PodDisruptionBudget"),
         }.NarrowedTo(namespaces);
-        await Console.Out.WriteLineAsync($"\n{new RehearsalText(report).Text()}");
-        await Console.Out.WriteLineAsync($"Reports: {RehearsalText.Listed(files.Write(report, result.GetValue(_accept)))}");
+        await Console.Out.WriteLineAsync($"\n{new RehearsalText(report).Text()}", CancellationToken.None);
+        await Console.Out.WriteLineAsync($"Reports: {RehearsalText.Listed(files.Write(report, result.GetValue(_accept)))}",
+            CancellationToken.None);
         if (kept is not null) await kept.StartAsync(cancellationToken);
         return report.Fails ? 1 : 0;
     }

@@ -46,9 +46,10 @@ internal sealed class StateWipe(ClusterPaths paths, Progress progress, TimeProvi
     private async Task ConfirmAsync(CancellationToken cancellationToken)
     {
         if (_kept.DescribeDeletable() is not [_, ..] lines) return;
-        await Error.WriteLineAsync($"This deletes {paths.Root} for good, with:{string.Concat(lines.Select(line => $"\n  {line}"))}");
+        await Error.WriteLineAsync($"This deletes {paths.Root} for good, with:{string.Concat(lines.Select(line => $"\n  {line}"))}",
+            CancellationToken.None);
         if (Terminal is null) return;
-        await Error.WriteAsync("Delete them? [y/N] ");
+        await Error.WriteAsync("Delete them? [y/N] ", CancellationToken.None);
         // The console reads synchronously, and would not notice Ctrl+C.
         var answer = await Task.Run(Terminal.ReadLine, cancellationToken).WaitAsync(cancellationToken);
         if (answer?.Trim().ToUpperInvariant() is not ("Y" or "YES"))

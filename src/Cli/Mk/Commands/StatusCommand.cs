@@ -39,7 +39,7 @@ public static class StatusCommand
             }
 
             var (text, isHealthy) = await kind.ReadStatusAsync(cluster, Sample, result.GetValue(allNodes), time, cancellationToken);
-            await Console.Out.WriteAsync(text);
+            await Console.Out.WriteAsync(text, CancellationToken.None);
             return isHealthy ? 0 : 1;
         });
         return command;

@@ -57,9 +57,11 @@ internal sealed class TraceCommand(TimeProvider time)
         var change = new Change(Choose(graph, subject, back));
         var view = TraceView.Of(change, traces.OutcomeOf(change, graph), graph, result.GetValue(_all));
         await Console.Out.WriteAsync(
-            result.GetValue(_output) is null ? TraceText.Of(view) : JsonSerializer.Serialize(view, TraceJson.Default.TraceView) + "\n");
+            result.GetValue(_output) is null ? TraceText.Of(view) : JsonSerializer.Serialize(view, TraceJson.Default.TraceView) + "\n",
+            CancellationToken.None);
         if (collector is not null)
-            await Console.Error.WriteLineAsync($"Sent {change.All.Count} spans as trace {TraceUpload.Send(change, collector, time)}.");
+            await Console.Error.WriteLineAsync($"Sent {change.All.Count} spans as trace {TraceUpload.Send(change, collector, time)}.",
+                CancellationToken.None);
     }
 
     private static LinkedStep Choose(StepGraph graph, string subject, int back) => graph.ChangesOf(subject) switch

@@ -103,11 +103,12 @@ public sealed class UpCommand
         await flags.RunAsync(planned => planned.StartAsync(progress, cancellationToken), cancellationToken);
         await new StoreGrowth(cluster, progress, time).RunAsync(cancellationToken);
         var context = user is null ? null : await new UserKubeconfig(user, paths, progress).AddAsync(cancellationToken);
-        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)));
+        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)),
+            CancellationToken.None);
         await Console.Out.WriteLineAsync($"\nThe cluster {UpHints.Verdict(progress)} "
-            + cluster.Kind.Commands().NextSteps(cluster, context));
+            + cluster.Kind.Commands().NextSteps(cluster, context), CancellationToken.None);
         if (ConsoleProcess.Url(cluster.Spec, paths) is { } url)
-            await Console.Out.WriteLineAsync($"\nTo see it, and to break it, open the console:\n  {url}");
+            await Console.Out.WriteLineAsync($"\nTo see it, and to break it, open the console:\n  {url}", CancellationToken.None);
     }
 
     /// <exception cref="CommandException">The folder has the other kind of cluster than <c>--simulated</c> asks for.</exception>

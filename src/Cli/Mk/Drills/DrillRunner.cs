@@ -21,7 +21,7 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
     /// <exception cref="CommandException">The cluster is not healthy, or cannot be repaired.</exception>
     public async Task<DrillReport> RunAsync(Drill drill, CancellationToken cancellationToken)
     {
-        await output.WriteLineAsync(DrillText.Introduction(drill));
+        await output.WriteLineAsync(DrillText.Introduction(drill), CancellationToken.None);
         await _health.RequireAsync("a drill", cancellationToken);
         _hasBegun = true;
         var service = await _workload.EnsureAsync(cancellationToken);
@@ -78,7 +78,8 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
         finally
         {
             // Also after an interruption: a drill leaves nothing broken.
-            if (run.CancellationToken.IsCancellationRequested) await output.WriteLineAsync("\nInterrupted. Repairing the cluster…");
+            if (run.CancellationToken.IsCancellationRequested) await output.WriteLineAsync("\nInterrupted. Repairing the cluster…",
+                CancellationToken.None);
             await _health.RepairAsync();
         }
     }

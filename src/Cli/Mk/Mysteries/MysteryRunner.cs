@@ -42,7 +42,7 @@ internal sealed class MysteryRunner(LocalCluster cluster, KubeClient client, Tex
         if (wanted?.Needs(cluster.Spec) is { } needs) throw new CommandException($"the mystery {wanted.Name} needs {needs}");
         await _health.RequireAsync("a mystery", cancellationToken);
         var state = await DrawAsync(wanted, seed, cancellationToken);
-        await progress.WriteLineAsync("Setting up the mystery. This can take a minute…");
+        await progress.WriteLineAsync("Setting up the mystery. This can take a minute…", CancellationToken.None);
         MysteryState.Delete(cluster.Paths);
         state.Save(cluster.Paths);
         try
@@ -81,12 +81,12 @@ internal sealed class MysteryRunner(LocalCluster cluster, KubeClient client, Tex
     public async Task EndAsync(CancellationToken cancellationToken)
     {
         RequireRunning("end");
-        await progress.WriteLineAsync("Restoring the cluster…");
+        await progress.WriteLineAsync("Restoring the cluster…", CancellationToken.None);
         var state = MysteryState.Find(cluster.Paths);
         if (state is null)
         {
             await progress.WriteLineAsync(Installation.Hint("warning: the record of the mystery is damaged, so changes to nodes and files "
-                + "may remain; look for them with `mk doctor` and `kubectl describe nodes`"));
+                + "may remain; look for them with `mk doctor` and `kubectl describe nodes`"), CancellationToken.None);
             await _health.RepairAsync();
             await DeleteObjectsAsync(cancellationToken);
         }

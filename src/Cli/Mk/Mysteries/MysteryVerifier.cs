@@ -22,7 +22,7 @@ internal sealed class MysteryVerifier(LocalCluster cluster, KubeClient client, T
     public async Task<bool> VerifyAsync(Mystery mystery, int seed, CancellationToken cancellationToken)
     {
         MysteryRunner.RequireNone(cluster.Paths);
-        await output.WriteLineAsync($"{mystery.Name} (seed {seed})");
+        await output.WriteLineAsync($"{mystery.Name} (seed {seed})", CancellationToken.None);
         try
         {
             await PlayAsync(mystery, seed, repairs: true, cancellationToken);
@@ -31,7 +31,7 @@ internal sealed class MysteryVerifier(LocalCluster cluster, KubeClient client, T
         }
         catch (Exception e) when (e is CommandException or ClusterException || Polling.IsApiFailure(e))
         {
-            await output.WriteLineAsync($"  ✗ {e.Message}");
+            await output.WriteLineAsync($"  ✗ {e.Message}", CancellationToken.None);
             return false;
         }
     }
@@ -68,7 +68,8 @@ internal sealed class MysteryVerifier(LocalCluster cluster, KubeClient client, T
         }, time, cancellationToken);
         await PassedAsync($"end restores the cluster {(repairs ? "after" : "without")} the repair");
 
-        Task PassedAsync(string step) => output.WriteLineAsync($"  ✓ {step} (at {time.GetElapsedTime(begin).TotalSeconds:0}s)");
+        Task PassedAsync(string step) => output.WriteLineAsync($"  ✓ {step} (at {time.GetElapsedTime(begin).TotalSeconds:0}s)",
+            CancellationToken.None);
     }
 
     private async Task RunAsync(string command, CancellationToken cancellationToken)
@@ -83,7 +84,7 @@ internal sealed class MysteryVerifier(LocalCluster cluster, KubeClient client, T
         try
         {
             var result = await Tool.RunAsync("bash", ["-c", command], null, environment, either.Token);
-            await details.WriteAsync($"$ {command}\n{result.Output}{result.Error}");
+            await details.WriteAsync($"$ {command}\n{result.Output}{result.Error}", CancellationToken.None);
             result.Require();
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)

@@ -23,5 +23,7 @@ public sealed class EscapingWriter(TextWriter inner) : TextWriter
 
     public override void WriteLine(string? value) => Write(value + NewLine);
 
+    public override void WriteLine(ReadOnlySpan<char> buffer) => WriteLine(buffer.ToString());
+
     public override void Flush() => inner.Flush();
 }

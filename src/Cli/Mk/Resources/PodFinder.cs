@@ -36,7 +36,8 @@ public static class PodFinder
         List<Pod> found = [.. list.Items.OrderBy(p => p.Metadata?.DeletionTimestamp is not null).ThenByDescending(p => p.IsReady).ThenBy(
             p => p.Condition("Ready")?.LastTransitionTime?.Value ?? DateTimeOffset.MaxValue)];
         if (found.Count == 0) throw new CommandException($"timed out waiting for the condition: {word} has no pods");
-        if (found.Count > 1 && tellChoice) await Console.Error.WriteLineAsync($"Found {found.Count} pods, using pod/{found[0].Name}");
+        if (found.Count > 1 && tellChoice) await Console.Error.WriteLineAsync($"Found {found.Count} pods, using pod/{found[0].Name}",
+            CancellationToken.None);
         return found[0];
     }
 

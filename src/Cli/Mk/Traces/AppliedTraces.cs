@@ -34,13 +34,14 @@ internal sealed class AppliedTraces
     public async Task PrintAsync(CancellationToken cancellationToken)
     {
         if (_subjects.Count == 0) return;
-        await Console.Error.WriteLineAsync("Following the change until it is done or stuck…");
+        await Console.Error.WriteLineAsync("Following the change until it is done or stuck…", CancellationToken.None);
         var traces = await WaitAsync(cancellationToken);
-        foreach (var trace in traces) await Console.Out.WriteAsync("\n" + TraceText.Of(trace));
-        if (traces.Length == 0) await Console.Out.WriteLineAsync("No change was recorded. `mk trace TYPE/NAME` shows the previous one.");
+        foreach (var trace in traces) await Console.Out.WriteAsync("\n" + TraceText.Of(trace), CancellationToken.None);
+        if (traces.Length == 0) await Console.Out.WriteLineAsync("No change was recorded. `mk trace TYPE/NAME` shows the previous one.",
+            CancellationToken.None);
         if (traces.Length < 2) return;
-        await Console.Out.WriteLineAsync();
-        foreach (var trace in traces) await Console.Out.WriteLineAsync($"{trace.Subject}: {trace.Summary}");
+        await Console.Out.WriteLineAsync(CancellationToken.None);
+        foreach (var trace in traces) await Console.Out.WriteLineAsync($"{trace.Subject}: {trace.Summary}", CancellationToken.None);
     }
 
     private async Task<TraceView[]> WaitAsync(CancellationToken cancellationToken)

@@ -51,7 +51,7 @@ internal sealed class ClusterContainer(string name, ClusterPaths paths, TimeProv
         // Opening a named pipe never blocks if it is also opened for reading.
         await using (var requests = new StreamWriter(new FileStream(Path.Combine(Paths.Run, name + ".requests"), FileMode.Open,
             FileAccess.ReadWrite, FileShare.ReadWrite)))
-            await requests.WriteLineAsync($"{process} {Path.GetFileName(reply)}").ConfigureAwait(false);
+            await requests.WriteLineAsync($"{process} {Path.GetFileName(reply)}", CancellationToken.None).ConfigureAwait(false);
         for (var begin = time.GetTimestamp(); !File.Exists(reply);)
         {
             RequirePid();

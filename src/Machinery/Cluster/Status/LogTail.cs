@@ -24,7 +24,7 @@ public static class LogTail
         {
             if (lines is not { } most)
             {
-                await output.WriteLineAsync(ProcessLog.Plain(line)).ConfigureAwait(false);
+                await output.WriteLineAsync(ProcessLog.Plain(line), CancellationToken.None).ConfigureAwait(false);
                 continue;
             }
 
@@ -32,12 +32,12 @@ public static class LogTail
             if (kept.Count > most) kept.Dequeue();
         }
 
-        foreach (var line in kept) await output.WriteLineAsync(ProcessLog.Plain(line)).ConfigureAwait(false);
+        foreach (var line in kept) await output.WriteLineAsync(ProcessLog.Plain(line), CancellationToken.None).ConfigureAwait(false);
         while (follow)
         {
             if (reader.BaseStream.Length < reader.BaseStream.Position) reader.BaseStream.Position = 0; // the log has been emptied
             while (await reader.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
-                await output.WriteLineAsync(ProcessLog.Plain(line)).ConfigureAwait(false);
+                await output.WriteLineAsync(ProcessLog.Plain(line), CancellationToken.None).ConfigureAwait(false);
             await Task.Delay(TimeSpan.FromMilliseconds(200), time, cancellationToken).ConfigureAwait(false);
         }
     }

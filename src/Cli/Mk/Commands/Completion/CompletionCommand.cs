@@ -27,7 +27,7 @@ internal static class CompletionCommand
                 _ => throw Words.Mistake(arguments, "Shell not specified."),
             };
             using var script = new StreamReader(typeof(CompletionCommand).Assembly.GetManifestResourceStream("mk." + name)!);
-            await Console.Out.WriteAsync(await script.ReadToEndAsync(cancellation));
+            await Console.Out.WriteAsync(await script.ReadToEndAsync(cancellation), CancellationToken.None);
             return 0;
         });
         return command;

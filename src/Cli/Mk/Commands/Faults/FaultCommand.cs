@@ -69,10 +69,11 @@ internal static class FaultCommand
             };
             var fault = flags.Read(arguments, arguments.GetRequiredValue(kind), client);
             var added = await SendAsync(session, HttpMethod.Post, "", fault, cancellation);
-            await Console.Out.WriteLineAsync($"fault {added["id"]} added");
+            await Console.Out.WriteLineAsync($"fault {added["id"]} added", CancellationToken.None);
             if (!await HasMadeRequestsAsync(session, client, cancellation))
                 await Console.Error.WriteLineAsync($"Warning: the user \"{client}\" has not listed, watched or written anything yet. "
-                    + "`kubectl auth whoami` shows the name of a client; a service account needs --serviceaccount.");
+                    + "`kubectl auth whoami` shows the name of a client; a service account needs --serviceaccount.",
+                    CancellationToken.None);
             return 0;
         });
     }
@@ -102,11 +103,13 @@ internal static class FaultCommand
         {
             var list = await SendAsync(session, HttpMethod.Get, "", null, cancellation);
             if (arguments.GetValue(output) is { } format)
-                await Console.Out.WriteAsync(format == "json" ? PrettyJson.Format(list) + "\n" : PrettyJson.Yaml(list));
+                await Console.Out.WriteAsync(format == "json" ? PrettyJson.Format(list) + "\n" : PrettyJson.Yaml(list),
+                    CancellationToken.None);
             else if (OutputOption.Items(list) is { Count: > 0 } faults)
-                await Console.Out.WriteAsync(TextTable.Format(["ID", "USER", "STATE", "FIRED", "WITHHELD", "FAULT"], faults.Select(Row)));
+                await Console.Out.WriteAsync(TextTable.Format(["ID", "USER", "STATE", "FIRED", "WITHHELD", "FAULT"], faults.Select(Row)),
+                    CancellationToken.None);
             else
-                await Console.Error.WriteLineAsync("No faults found.");
+                await Console.Error.WriteLineAsync("No faults found.", CancellationToken.None);
             return 0;
         });
     }
@@ -123,7 +126,7 @@ internal static class FaultCommand
             foreach (var path in named.Select(id => $"/{id}").DefaultIfEmpty(""))
             {
                 foreach (var fault in OutputOption.Items(await SendAsync(session, HttpMethod.Delete, path, null, cancellation)))
-                    await Console.Out.WriteLineAsync($"fault {fault["id"]} cleared (fired: {fault["fired"]})");
+                    await Console.Out.WriteLineAsync($"fault {fault["id"]} cleared (fired: {fault["fired"]})", CancellationToken.None);
             }
 
             return 0;

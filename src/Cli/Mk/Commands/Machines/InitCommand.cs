@@ -78,7 +78,7 @@ internal sealed class InitCommand(TimeProvider time)
         await Console.Out.WriteLineAsync(saved is null ? await CreateAsync(result, member, progress, cancellationToken)
             : isRestore ? await StartAsync(result, member.With(saved.Cluster.Spec with { ComponentFlags = spec.ComponentFlags }), progress,
                 cancellationToken)
-            : await ChangeAsync(result, member.With(saved.Cluster.Spec), progress, cancellationToken));
+            : await ChangeAsync(result, member.With(saved.Cluster.Spec), progress, cancellationToken), CancellationToken.None);
     }
 
     private async Task<ClusterSpec> NewAsync(ParseResult result, ClusterPaths paths, CancellationToken cancellationToken)

@@ -61,7 +61,7 @@ internal sealed class JoinCommand(TimeProvider time)
         // The machine stays a member if these fail, so that the cause can be examined.
         await new PodNetworkSetup(member.Cluster, progress, time).JoinAsync(cancellationToken);
         await new MachineStarter(member.Cluster, progress, time).WaitUntilUsableAsync(cancellationToken);
-        await Console.Out.WriteLineAsync(await JoinHints.OfJoinAsync(member, progress, cancellationToken));
+        await Console.Out.WriteLineAsync(await JoinHints.OfJoinAsync(member, progress, cancellationToken), CancellationToken.None);
     }
 
     private async Task<JoinToken> TokenAsync(ParseResult result, CancellationToken cancellationToken)

@@ -44,7 +44,8 @@ internal static class KubeconfigCommand
                 (true, null) => await File.ReadAllTextAsync(paths.AdminKubeconfig, cancellationToken),
                 _ => throw new CommandException("--server does not apply to a simulated cluster, which listens on 127.0.0.1 only"),
             };
-            await Console.Out.WriteAsync(await account.ApplyAsync(result, Kubeconfig.WithEcKeys(admin), paths, cancellationToken));
+            await Console.Out.WriteAsync(await account.ApplyAsync(result, Kubeconfig.WithEcKeys(admin), paths, cancellationToken),
+                CancellationToken.None);
         });
         return command;
     }

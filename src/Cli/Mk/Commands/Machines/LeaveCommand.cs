@@ -52,12 +52,14 @@ internal sealed class LeaveCommand(TimeProvider time)
             if (standing is Standing.Copy or Standing.Unproven) throw MemberProof.Refusal(standing, member.Machine);
             var isAlive = await removal.RemoveAsync(name, cancellationToken);
             await Console.Out.WriteLineAsync($"{name} is removed from the cluster. "
-                + $"{(isAlive ? "It still runs:" : "If it returns,")} run `sudo mk reset` on it, which keeps its volumes.");
+                + $"{(isAlive ? "It still runs:" : "If it returns,")} run `sudo mk reset` on it, which keeps its volumes.",
+                CancellationToken.None);
             return;
         }
 
         if (standing == Standing.Copy || (!standing.MayWithdraw() && removal.IsForced && !member.Machine.IsControlPlane))
-            await Console.Out.WriteLineAsync(await ResetCommand.RunAsync(member, standing, progress, time, cancellationToken));
+            await Console.Out.WriteLineAsync(await ResetCommand.RunAsync(member, standing, progress, time, cancellationToken),
+                CancellationToken.None);
         else await LeaveAsync(member, removal, progress, cancellationToken);
     }
 
@@ -81,6 +83,6 @@ internal sealed class LeaveCommand(TimeProvider time)
         await member.StopAsync(progress, cancellationToken);
         if (removal.WasRemoved) await FinalBackup.SaveAsync(member.Paths, progress, cancellationToken);
         await member.ClearStoppedAsync(progress, cancellationToken);
-        await Console.Out.WriteLineAsync($"{member.Machine.Name} has left the cluster.");
+        await Console.Out.WriteLineAsync($"{member.Machine.Name} has left the cluster.", CancellationToken.None);
     }
 }

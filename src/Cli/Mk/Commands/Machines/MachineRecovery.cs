@@ -23,7 +23,7 @@ internal static class MachineRecovery
             removed = await TakeOverAsync(member, progress, time, cancellationToken);
         else progress.Line("✓", "store", $"{member.Machine.StoreName} is the only member, so there is nothing to recover");
         await member.Cluster.StartAsync(progress, cancellationToken);
-        await Console.Out.WriteLineAsync(await JoinHints.OfRecoveryAsync(member, removed, time, cancellationToken));
+        await Console.Out.WriteLineAsync(await JoinHints.OfRecoveryAsync(member, removed, time, cancellationToken), CancellationToken.None);
         return 0;
     }
 

@@ -32,7 +32,7 @@ internal static class ResetCommand
                 ? await RunAsync(member, await member.IdentifyAsync(cancellationToken), progress, time, cancellationToken)
                 : DefaultFolders.Current().Real is var usual && File.Exists(usual.SpecFile)
                     ? throw new CommandException($"there is no cluster in {paths.Root}; that of this machine is in {usual.Root}")
-                    : $"There is no cluster in {paths.Root}, so nothing is left to reset.");
+                    : $"There is no cluster in {paths.Root}, so nothing is left to reset.", CancellationToken.None);
         });
         return command;
     }

@@ -40,9 +40,11 @@ internal static class TokenCommand
                     $"--ttl must be between 1s and 87600h, in the units s, m and h, not \"{result.GetValue(lifetime)}\"");
             var token = await tokens.CreateAsync(result.GetValue(controlPlane), span, result.GetValue(description) ?? "",
                 cancellationToken);
-            await Console.Out.WriteLineAsync(result.GetValue(printsCommand) ? JoinHints.Command(member, token) : token.Text);
+            await Console.Out.WriteLineAsync(result.GetValue(printsCommand) ? JoinHints.Command(member, token) : token.Text,
+                CancellationToken.None);
             if (!result.GetValue(printsCommand) && !Console.IsOutputRedirected)
-                await Console.Error.WriteLineAsync($"\nOn the new machine, run:\n  {JoinHints.Command(member, token)}");
+                await Console.Error.WriteLineAsync($"\nOn the new machine, run:\n  {JoinHints.Command(member, token)}",
+                    CancellationToken.None);
         });
     }
 
@@ -56,7 +58,7 @@ internal static class TokenCommand
                 token.Expires is null ? "<forever>" : Age.Short(token.Expires - time.GetUtcNow()),
                 token.Expires?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture) ?? "<never>",
                 token.Description.ReplaceLineEndings(" "),
-            }))));
+            })), CancellationToken.None));
 
     private static Command Delete(TimeProvider time)
     {
@@ -65,7 +67,8 @@ internal static class TokenCommand
             async (result, _, tokens, cancellationToken) =>
             {
                 foreach (var name in result.GetValue(names)!)
-                    await Console.Out.WriteLineAsync($"token {await tokens.DeleteAsync(name, cancellationToken)} deleted");
+                    await Console.Out.WriteLineAsync($"token {await tokens.DeleteAsync(name, cancellationToken)} deleted",
+                        CancellationToken.None);
             });
     }
 

@@ -57,10 +57,12 @@ internal static class UpgradeCommand
         await member.Cluster.StartAsync(progress, cancellationToken);
         await member.ShareAsync(progress, cancellationToken);
         var verdict = await member.VerdictAsync(progress, cancellationToken);
-        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await member.Cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)));
-        await Console.Out.WriteLineAsync($"\n{member.Machine.Name} {verdict}");
+        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await member.Cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)),
+            CancellationToken.None);
+        await Console.Out.WriteLineAsync($"\n{member.Machine.Name} {verdict}", CancellationToken.None);
         if (member.Machine.Version != Member.Version)
-            await Console.Out.WriteLineAsync(Installation.Hint($"To complete its upgrade to version {Member.Version}, run: mk upgrade"));
+            await Console.Out.WriteLineAsync(Installation.Hint($"To complete its upgrade to version {Member.Version}, run: mk upgrade"),
+                CancellationToken.None);
     }
 
     private static async Task RunAsync(Member member, Progress progress, TimeProvider time, CancellationToken cancellationToken)
@@ -90,6 +92,7 @@ internal static class UpgradeCommand
 
         await upgraded.ShareAsync(progress, cancellationToken);
         await Console.Out.WriteLineAsync($"\n{member.Machine.Name} runs version {Member.Version}. The pods of the add-ons get it when they "
-            + $"next start. After the last machine, you can restart them:\n  kubectl rollout restart daemonset,deployment -n kube-system");
+            + $"next start. After the last machine, you can restart them:\n  kubectl rollout restart daemonset,deployment -n kube-system",
+            CancellationToken.None);
     }
 }

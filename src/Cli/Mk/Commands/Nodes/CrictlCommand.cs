@@ -102,13 +102,14 @@ public sealed class CrictlCommand(TimeProvider time)
     private async Task InspectAsync(RuntimeClient runtime, ParseResult arguments, CallOptions call)
     {
         var container = await runtime.ContainerStatusAsync(new ContainerStatusRequest { ContainerId = arguments.GetValue(_id) }, call);
-        await Console.Out.WriteLineAsync(PrettyJson.Format(System.Text.Json.Nodes.JsonNode.Parse(container.ToString())!));
+        await Console.Out.WriteLineAsync(PrettyJson.Format(System.Text.Json.Nodes.JsonNode.Parse(container.ToString())!),
+            CancellationToken.None);
     }
 
     private async Task StopAsync(RuntimeClient runtime, ParseResult arguments, CallOptions call)
     {
         await runtime.StopContainerAsync(new StopContainerRequest { ContainerId = arguments.GetValue(_id) }, call);
-        await Console.Out.WriteLineAsync(arguments.GetValue(_id));
+        await Console.Out.WriteLineAsync(arguments.GetValue(_id), CancellationToken.None);
     }
 
     private Task PrintAsync(ParseResult arguments, string[] header, IEnumerable<(string Id, string[] Cells)> rows) =>

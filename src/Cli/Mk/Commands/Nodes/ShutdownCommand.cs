@@ -21,7 +21,8 @@ public static class ShutdownCommand
             var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
             cluster.Kind.Targets().RequireOwn(cluster, "shutdown", node);
             await cluster.ShutDownAsync(node, cancellationToken);
-            await Console.Out.WriteLineAsync($"{node} is shut down; start it with `{Installation.RootCommand} start {node}`");
+            await Console.Out.WriteLineAsync($"{node} is shut down; start it with `{Installation.RootCommand} start {node}`",
+                CancellationToken.None);
         });
         return command;
     }

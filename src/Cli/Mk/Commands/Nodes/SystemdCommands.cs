@@ -25,12 +25,12 @@ public static class SystemdCommands
         command.Hidden = !SshCommand.IsOnNode;
         Add("status", "Show whether a unit runs, and the end of its log", async (unit, process, _) =>
         {
-            await Console.Out.WriteLineAsync(Status(unit, process, time.GetUtcNow()));
+            await Console.Out.WriteLineAsync(Status(unit, process, time.GetUtcNow()), CancellationToken.None);
             return process.IsRunning ? 0 : Inactive;
         });
         Add("is-active", "Print whether a unit runs", async (_, process, _) =>
         {
-            await Console.Out.WriteLineAsync(process.IsRunning ? "active" : "inactive");
+            await Console.Out.WriteLineAsync(process.IsRunning ? "active" : "inactive", CancellationToken.None);
             return process.IsRunning ? 0 : Inactive;
         });
         Add("start", "Start a unit", (_, process, cancellationToken) => DoneAsync(process.StartAsync(cancellationToken)));

@@ -49,7 +49,7 @@ internal sealed class KeptCopy : IDisposable
         ];
         await Console.Out.WriteLineAsync(
             $"\nThe copy is running, without a fault. Its console: {ConsoleProcess.Url(cluster.Spec, _paths)}\n\n"
-            + UpHints.Format(lines));
+            + UpHints.Format(lines), CancellationToken.None);
     }
 
     public void Dispose() => _scratch.Delete(recursive: true);

@@ -33,7 +33,7 @@ internal static class SimulatedNodeCommands
             var changes = SimulatedNodes.IsDead(known[name]) != dies;
             if (changes) await nodes.SetDeadAsync(name, dies, cancellationToken);
             var (done, before) = dies ? ("is dead", "is already dead") : ("started", "already running");
-            await Console.Out.WriteLineAsync($"{name} {(changes ? done : before)}");
+            await Console.Out.WriteLineAsync($"{name} {(changes ? done : before)}", CancellationToken.None);
         }
     }
 }

@@ -22,7 +22,8 @@ internal sealed class SimulatedUp(ClusterPaths paths, int? consolePort, TimeSpan
         var context = Environment.GetEnvironmentVariable("KUBECONFIG") is { Length: > 0 }
             ? null
             : await SimulatedContext.AddAsync(paths, progress, cancellationToken);
-        await Console.Out.WriteAsync(SimulatedHints.Text(cluster, context, progress.Elapsed, Programs.Find("kubectl") is not null));
+        await Console.Out.WriteAsync(SimulatedHints.Text(cluster, context, progress.Elapsed, Programs.Find("kubectl") is not null),
+            CancellationToken.None);
     }
 
     /// <summary>Starts the cluster, and leaves the user's kubeconfig alone.</summary>

@@ -42,13 +42,13 @@ internal static class CheckCommands
                         Numbers.Text(answer.CompactRevision)]);
                 }
 
-                await Console.Out.WriteAsync(TextTable.Format(["MEMBER", "HASH", "REVISION", "COMPACTED"], rows));
+                await Console.Out.WriteAsync(TextTable.Format(["MEMBER", "HASH", "REVISION", "COMPACTED"], rows), CancellationToken.None);
                 var same = hashes.Count == 1 && rows.All(r => r[2] != "-");
                 await Console.Out.WriteLineAsync(same
                     ? "all members have the same hash"
                     : hashes.Count > 1
                     ? "the hashes of the members differ"
-                    : "not all members could be compared");
+                    : "not all members could be compared", CancellationToken.None);
                 return same ? 0 : 1;
             });
     }
@@ -99,7 +99,8 @@ internal static class CheckCommands
                 await Console.Out.WriteLineAsync(millis.Count == 0
                     ? "no write succeeded"
                     : string.Create(CultureInfo.InvariantCulture,
-                        $"{millis.Count / took:0} writes per second of {ValueBytes} bytes by {arguments.GetValue(clients)} clients; p50 {At(0.5)}, p99 {At(0.99)}, slowest {At(1)}"));
+                        $"{millis.Count / took:0} writes per second of {ValueBytes} bytes by {arguments.GetValue(clients)} clients; p50 {At(0.5)}, p99 {At(0.99)}, slowest {At(1)}"),
+                    CancellationToken.None);
                 return millis.Count == 0 ? 1 : 0;
             });
     }

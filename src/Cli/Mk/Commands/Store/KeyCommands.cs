@@ -46,7 +46,7 @@ internal static class KeyCommands
                 Serializable = arguments.GetValue(stale),
             };
             var answer = await store.Keys.RangeAsync(request, cancellationToken: cancellation);
-            if (what == "count") await Console.Out.WriteLineAsync(Numbers.Text(answer.Count));
+            if (what == "count") await Console.Out.WriteLineAsync(Numbers.Text(answer.Count), CancellationToken.None);
             foreach (var pair in answer.Kvs) await PrintAsync(Line(pair, what), cancellation);
             return answer.Count > 0 || what == "count" ? 0 : 1;
         });
@@ -69,7 +69,7 @@ internal static class KeyCommands
                     Lease = LeaseCommands.Id(arguments.GetValue(lease)),
                 };
                 var answer = await store.Keys.PutAsync(request, cancellationToken: cancellation);
-                await Console.Out.WriteLineAsync($"put at revision {Numbers.Text(answer.Header.Revision)}");
+                await Console.Out.WriteLineAsync($"put at revision {Numbers.Text(answer.Header.Revision)}", CancellationToken.None);
                 return 0;
             });
     }
@@ -84,7 +84,8 @@ internal static class KeyCommands
             var (key, end) = keys.Of(arguments);
             var answer = await store.Keys.DeleteRangeAsync(new DeleteRangeRequest { Key = key, RangeEnd = end },
                 cancellationToken: cancellation);
-            await Console.Out.WriteLineAsync($"deleted {Numbers.Text(answer.Deleted)} {(answer.Deleted == 1 ? "key" : "keys")}");
+            await Console.Out.WriteLineAsync($"deleted {Numbers.Text(answer.Deleted)} {(answer.Deleted == 1 ? "key" : "keys")}",
+                CancellationToken.None);
             return answer.Deleted > 0 ? 0 : 1;
         });
     }
@@ -142,7 +143,8 @@ internal static class KeyCommands
     /// <summary>Files and pipes get the exact bytes of a value that is not text.</summary>
     private static async Task PrintAsync(byte[] line, CancellationToken cancellationToken)
     {
-        if (Utf8.IsValid(line) || !Console.IsOutputRedirected) await Console.Out.WriteLineAsync(Encoding.UTF8.GetString(line));
+        if (Utf8.IsValid(line) || !Console.IsOutputRedirected) await Console.Out.WriteLineAsync(Encoding.UTF8.GetString(line),
+            CancellationToken.None);
         else await StandardOutput.WriteAsync((byte[])[.. line, (byte)'\n'], cancellationToken);
     }
 

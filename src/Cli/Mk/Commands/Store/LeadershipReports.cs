@@ -25,15 +25,15 @@ internal static class LeadershipReports
         var names = target.Members.Zip(reports).Where(p => p.Second is not null).ToDictionary(p => p.Second!.Member, p => p.First.Name);
         string Words(string reason) =>
             names.Aggregate(reason, (text, name) => text.Replace(Numbers.Hex(name.Key), name.Value, StringComparison.Ordinal));
-        await Console.Out.WriteLineAsync();
+        await Console.Out.WriteLineAsync(CancellationToken.None);
         var disks = target.Members.Zip(reports)
             .Where(p => p.Second is not null)
             .Select(p => new[]
             {
                 p.First.Name, Millis(p.Second!.DiskMillis), p.Second.StallMillis >= 1 ? Millis(p.Second.StallMillis) : "-",
             });
-        await Console.Out.WriteAsync(TextTable.Format(["MEMBER", "DISK WRITE", "STALLED FOR"], disks));
-        await Console.Out.WriteLineAsync();
+        await Console.Out.WriteAsync(TextTable.Format(["MEMBER", "DISK WRITE", "STALLED FOR"], disks), CancellationToken.None);
+        await Console.Out.WriteLineAsync(CancellationToken.None);
         var rows = changes.Select(
             c => new[]
             {
@@ -41,7 +41,8 @@ internal static class LeadershipReports
                 names.GetValueOrDefault(c.Change.Leader, c.Change.Leader == 0 ? "none" : Numbers.Hex(c.Change.Leader)),
                 Words(c.Change.Reason),
             });
-        await Console.Out.WriteAsync(TextTable.Format(["LEADER CHANGED (UTC)", "SEEN BY", "TERM", "LEADER", "REASON"], rows));
+        await Console.Out.WriteAsync(TextTable.Format(["LEADER CHANGED (UTC)", "SEEN BY", "TERM", "LEADER", "REASON"], rows),
+            CancellationToken.None);
     }
 
     private static async Task<Report?> AskAsync(StoreTarget target, StoreEndpoint member, CancellationToken cancellationToken)

@@ -31,7 +31,8 @@ internal static class LeaseCommands
                 using var store = await target.OpenAnyAsync(cancellation);
                 var lease = await Client(store).LeaseGrantAsync(new LeaseGrantRequest { TTL = arguments.GetValue(seconds) },
                     cancellationToken: cancellation);
-                await Console.Out.WriteLineAsync($"lease {Text(lease.ID)} granted with TTL({Numbers.Text(lease.TTL)}s)");
+                await Console.Out.WriteLineAsync($"lease {Text(lease.ID)} granted with TTL({Numbers.Text(lease.TTL)}s)",
+                    CancellationToken.None);
                 return 0;
             });
     }
@@ -48,7 +49,7 @@ internal static class LeaseCommands
                 rows.Add([Text(lease.ID), Numbers.Text(left.GrantedTTL), Numbers.Text(left.TTL), Numbers.Text(left.Keys.Count)]);
         }
 
-        await Console.Out.WriteAsync(TextTable.Format(["ID", "GRANTED (S)", "LEFT (S)", "KEYS"], rows));
+        await Console.Out.WriteAsync(TextTable.Format(["ID", "GRANTED (S)", "LEFT (S)", "KEYS"], rows), CancellationToken.None);
         return 0;
     });
 
@@ -57,8 +58,9 @@ internal static class LeaseCommands
         var lease = await client.LeaseTimeToLiveAsync(new LeaseTimeToLiveRequest { ID = id, Keys = true }, cancellationToken: cancellation);
         if (lease.TTL < 0) throw new CommandException($"lease {Text(id)} already expired");
         await Console.Out.WriteLineAsync(
-            $"lease {Text(id)} granted with TTL({Numbers.Text(lease.GrantedTTL)}s), remaining({Numbers.Text(lease.TTL)}s), attached keys:");
-        foreach (var key in lease.Keys) await Console.Out.WriteLineAsync(key.ToStringUtf8());
+            $"lease {Text(id)} granted with TTL({Numbers.Text(lease.GrantedTTL)}s), remaining({Numbers.Text(lease.TTL)}s), attached keys:",
+            CancellationToken.None);
+        foreach (var key in lease.Keys) await Console.Out.WriteLineAsync(key.ToStringUtf8(), CancellationToken.None);
     });
 
     private static Command Keep() => OnLease("keep", "Renew a lease once", async (client, id, cancellation) =>
@@ -67,13 +69,14 @@ internal static class LeaseCommands
         await stream.RequestStream.SendAsync(new LeaseKeepAliveRequest { ID = id }, cancellation);
         if (!await stream.ResponseStream.MoveNext(cancellation) || stream.ResponseStream.Current.TTL <= 0)
             throw new CommandException($"lease {Text(id)} expired or revoked.");
-        await Console.Out.WriteLineAsync($"lease {Text(id)} keepalived with TTL({Numbers.Text(stream.ResponseStream.Current.TTL)})");
+        await Console.Out.WriteLineAsync($"lease {Text(id)} keepalived with TTL({Numbers.Text(stream.ResponseStream.Current.TTL)})",
+            CancellationToken.None);
     });
 
     private static Command Revoke() => OnLease("revoke", "Revoke a lease and delete its keys", async (client, id, cancellation) =>
     {
         await client.LeaseRevokeAsync(new LeaseRevokeRequest { ID = id }, cancellationToken: cancellation);
-        await Console.Out.WriteLineAsync($"lease {Text(id)} revoked");
+        await Console.Out.WriteLineAsync($"lease {Text(id)} revoked", CancellationToken.None);
     });
 
     private static Command OnLease(string name, string words, Func<Lease.LeaseClient, long, CancellationToken, Task> act)

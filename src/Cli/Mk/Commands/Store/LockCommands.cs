@@ -56,7 +56,7 @@ internal static class LockCommands
                 using var any = await target.OpenAnyAsync(cancellation);
                 var leader = await new Election.ElectionClient(any.Calls).LeaderAsync(new LeaderRequest { Name = election },
                     cancellationToken: cancellation);
-                await Console.Out.WriteLineAsync($"{leader.Kv.Value.ToStringUtf8()} leads");
+                await Console.Out.WriteLineAsync($"{leader.Kv.Value.ToStringUtf8()} leads", CancellationToken.None);
                 return 0;
             });
     }
@@ -67,7 +67,7 @@ internal static class LockCommands
         await new Election.ElectionClient(store.Calls).CampaignAsync(
             new CampaignRequest { Name = election, Value = ByteString.CopyFromUtf8(value), Lease = lease },
             cancellationToken: cancellation);
-        await Console.Out.WriteLineAsync($"{value} leads");
+        await Console.Out.WriteLineAsync($"{value} leads", CancellationToken.None);
         await Task.Delay(Timeout.Infinite, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return 0;
     }
@@ -105,7 +105,7 @@ internal static class LockCommands
                 using var stream = new Lease.LeaseClient(store.Calls).LeaseKeepAlive(cancellationToken: cancellation);
                 await stream.RequestStream.SendAsync(new LeaseKeepAliveRequest { ID = lease }, cancellation);
                 if (!await stream.ResponseStream.MoveNext(cancellation) || stream.ResponseStream.Current.TTL > 0) continue;
-                await Console.Error.WriteLineAsync($"lease {Numbers.Hex((ulong)lease)} expired or revoked.");
+                await Console.Error.WriteLineAsync($"lease {Numbers.Hex((ulong)lease)} expired or revoked.", CancellationToken.None);
                 return;
             }
             catch (Exception e) when (e is RpcException or CommandException)

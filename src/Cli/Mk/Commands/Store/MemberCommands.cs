@@ -45,7 +45,8 @@ internal static class MemberCommands
                 request.PeerURLs.AddRange(arguments.GetValue(urls)!.Split(','));
                 var answer = await Client(store).MemberAddAsync(request, cancellationToken: cancellation);
                 await Console.Out.WriteLineAsync(
-                    $"Member {Numbers.Hex(answer.Member.ID)} added{(answer.Member.IsLearner ? " as learner" : "")} to cluster {Numbers.Hex(answer.Header.ClusterId)}");
+                    $"Member {Numbers.Hex(answer.Member.ID)} added{(answer.Member.IsLearner ? " as learner" : "")} to cluster {Numbers.Hex(answer.Header.ClusterId)}",
+                    CancellationToken.None);
                 await PrintAsync(answer.Members);
                 return 0;
             });

@@ -31,7 +31,7 @@ internal static class OnDemandBackup
             string[] backup = [$"--backup-dir={paths.Backups}", $"--backup={name}"];
             var drill = await StoreProgram.CallAsync(["drill", .. backup], cancellation);
             if (drill.ExitCode != 0) return await StoreProgram.PrintAsync(drill);
-            await Console.Out.WriteLineAsync($"saved and proven: {Path.Combine(paths.Backups, name)}");
+            await Console.Out.WriteLineAsync($"saved and proven: {Path.Combine(paths.Backups, name)}", CancellationToken.None);
             return access is null ? 0
                 : await StoreProgram.PrintAsync(await access.RunAsync(["upload", .. backup, $"--backup-s3-url={url}"], cancellation));
         });

@@ -20,7 +20,8 @@ internal static class SnapshotCommands
             {
                 using var store = await target.OpenAnyAsync(cancellation);
                 var saved = await StoreSnapshot.SaveAsync(store.Calls, Path.GetFullPath(arguments.GetValue(file)!), cancellation);
-                await Console.Out.WriteLineAsync($"Snapshot saved at {arguments.GetValue(file)} ({Numbers.Size(saved)})");
+                await Console.Out.WriteLineAsync($"Snapshot saved at {arguments.GetValue(file)} ({Numbers.Size(saved)})",
+                    CancellationToken.None);
                 return 0;
             });
     }
@@ -68,7 +69,7 @@ internal static class SnapshotCommands
                 BackupOptions.IsBucket(source) ? await options.FetchAsync(arguments, source, cluster.Paths, cancellation) : null;
             await StoreSnapshot.RestoreAsync(cluster, fetched?.FilePath ?? Path.GetFullPath(source), cancellation);
             var name = fetched?.Name ?? source;
-            await Console.Out.WriteLineAsync(cluster.Kind.Store().DescribeRestore(cluster, name));
+            await Console.Out.WriteLineAsync(cluster.Kind.Store().DescribeRestore(cluster, name), CancellationToken.None);
             return 0;
         });
         return command;

@@ -17,13 +17,14 @@ internal static class StatusCommands
                 var clusters = answers.OfType<StatusResponse>().Select(s => s.Header.ClusterId).Distinct().ToList();
                 await Console.Out.WriteLineAsync(clusters.Count == 0
                     ? "no member responds"
-                    : $"cluster {string.Join(" AND ", clusters.Select(Numbers.Hex))}");
+                    : $"cluster {string.Join(" AND ", clusters.Select(Numbers.Hex))}", CancellationToken.None);
                 var rows = target.Members.Select(
                     (member, i) => answers[i] is { } status
                         ? Row(member, status)
                         : [member.Name, "-", "no response", "-", "-", "-", "-", "-", "-"]);
                 await Console.Out.WriteAsync(
-                    TextTable.Format(["MEMBER", "ID", "ROLE", "REVISION", "TERM", "INDEX", "SIZE", "QUOTA USED", "ERRORS"], rows));
+                    TextTable.Format(["MEMBER", "ID", "ROLE", "REVISION", "TERM", "INDEX", "SIZE", "QUOTA USED", "ERRORS"], rows),
+                    CancellationToken.None);
                 await LeadershipReports.PrintAsync(target, cancellation);
                 return answers.Any(a => a is null) || clusters.Count != 1 ? 1 : 0;
             });

@@ -25,8 +25,8 @@ internal static class TransactionCommand
                 using var store = await target.OpenAnyAsync(cancellation);
                 var answer = await store.Keys.TxnAsync(request, cancellationToken: cancellation);
                 await Console.Out.WriteLineAsync(
-                    $"{(answer.Succeeded ? "then" : "else")} at revision {Numbers.Text(answer.Header.Revision)}");
-                foreach (var line in answer.Responses.SelectMany(Lines)) await Console.Out.WriteLineAsync(line);
+                    $"{(answer.Succeeded ? "then" : "else")} at revision {Numbers.Text(answer.Header.Revision)}", CancellationToken.None);
+                foreach (var line in answer.Responses.SelectMany(Lines)) await Console.Out.WriteLineAsync(line, CancellationToken.None);
                 return 0;
             });
     }

@@ -23,7 +23,7 @@ internal static class UpkeepCommands
                 using var store = await target.OpenAnyAsync(cancellation);
                 var client = store.Maintenance;
                 var raised = (await client.AlarmAsync(new AlarmRequest(), new CallOptions(cancellationToken: cancellation))).Alarms;
-                if (raised.Count == 0) await Console.Out.WriteLineAsync("no alarms");
+                if (raised.Count == 0) await Console.Out.WriteLineAsync("no alarms", CancellationToken.None);
                 foreach (var alarm in raised)
                 {
                     var request = new AlarmRequest
@@ -33,7 +33,8 @@ internal static class UpkeepCommands
                         Alarm = alarm.Alarm,
                     };
                     await client.AlarmAsync(request, new CallOptions(cancellationToken: cancellation));
-                    await Console.Out.WriteLineAsync($"{Numbers.Hex(alarm.MemberID)} {alarm.Alarm.ToString().ToUpperInvariant()} disarmed");
+                    await Console.Out.WriteLineAsync($"{Numbers.Hex(alarm.MemberID)} {alarm.Alarm.ToString().ToUpperInvariant()} disarmed",
+                        CancellationToken.None);
                 }
 
                 return 0;
@@ -56,7 +57,7 @@ internal static class UpkeepCommands
                 var to = arguments.GetValue(revision)
                     ?? (await store.Maintenance.StatusAsync(new StatusRequest(), options)).Header.Revision;
                 await store.Keys.CompactAsync(new CompactionRequest { Revision = to, Physical = true }, options);
-                await Console.Out.WriteLineAsync($"compacted revision {to.ToString(CultureInfo.InvariantCulture)}");
+                await Console.Out.WriteLineAsync($"compacted revision {to.ToString(CultureInfo.InvariantCulture)}", CancellationToken.None);
                 return 0;
             });
     }
@@ -71,7 +72,8 @@ internal static class UpkeepCommands
                     (channel, options) => new Maintenance.MaintenanceClient(channel).DefragmentAsync(new DefragmentRequest(), options),
                     cancellation);
                 failed |= answer is null;
-                await Console.Out.WriteLineAsync($"{member.Name} {(answer is null ? "did not respond" : "defragmented")}");
+                await Console.Out.WriteLineAsync($"{member.Name} {(answer is null ? "did not respond" : "defragmented")}",
+                    CancellationToken.None);
             }
 
             return failed ? 1 : 0;
@@ -99,7 +101,7 @@ internal static class UpkeepCommands
                     using var leader = await target.OpenAsync(member, cancellation);
                     await leader.Maintenance.MoveLeaderAsync(new MoveLeaderRequest { TargetID = chosen.ID },
                         new CallOptions(cancellationToken: cancellation));
-                    await Console.Out.WriteLineAsync($"Leadership transferred to {chosen.Name}");
+                    await Console.Out.WriteLineAsync($"Leadership transferred to {chosen.Name}", CancellationToken.None);
                     return 0;
                 }
 
@@ -112,10 +114,11 @@ internal static class UpkeepCommands
         using var store = await target.OpenAnyAsync(cancellation);
         var answer = await store.Maintenance.AlarmAsync(new AlarmRequest { Action = action },
             new CallOptions(cancellationToken: cancellation));
-        if (answer.Alarms.Count == 0) await Console.Out.WriteLineAsync("no alarms");
+        if (answer.Alarms.Count == 0) await Console.Out.WriteLineAsync("no alarms", CancellationToken.None);
         else await Console.Out.WriteAsync(
             TextTable.Format(["MEMBER", "ALARM"],
-                answer.Alarms.Select(a => new[] { Numbers.Hex(a.MemberID), a.Alarm.ToString().ToUpperInvariant() })));
+                answer.Alarms.Select(a => new[] { Numbers.Hex(a.MemberID), a.Alarm.ToString().ToUpperInvariant() })),
+            CancellationToken.None);
         return 0;
     }
 }

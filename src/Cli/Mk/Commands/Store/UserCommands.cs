@@ -90,7 +90,7 @@ internal static class UserCommands
         {
             using var store = await target.OpenAnyAsync(cancellation);
             var text = await act(new Auth.AuthClient(store.Calls), arguments, cancellation);
-            if (text.Length > 0) await Console.Out.WriteLineAsync(text);
+            if (text.Length > 0) await Console.Out.WriteLineAsync(text, CancellationToken.None);
             return 0;
         });
 

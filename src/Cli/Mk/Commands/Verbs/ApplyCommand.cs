@@ -71,15 +71,17 @@ public sealed class ApplyCommand(TimeProvider time)
                 await objects.Failures.TryAsync(async () =>
                 {
                     var applied = await ApplyAsync(session, arguments, chosen, traces, cancellationToken);
-                    if (format == "name") await Console.Out.WriteLineAsync(chosen.Address.Display);
+                    if (format == "name") await Console.Out.WriteLineAsync(chosen.Address.Display, CancellationToken.None);
                     else if (!OutputOption.IsTable(format)) results.Add(OutputOption.WithoutManagedFields(format, applied.Object));
-                    else await Console.Out.WriteLineAsync($"{chosen.Address.Display} {applied.Outcome}{_dryRun.Suffix(arguments)}");
+                    else await Console.Out.WriteLineAsync($"{chosen.Address.Display} {applied.Outcome}{_dryRun.Suffix(arguments)}",
+                        CancellationToken.None);
                 });
             }
 
             if (results.Count > 0 && objects.Failures.Count == 0)
                 await Console.Out.WriteAsync(
-                    OutputOption.Format(format!, results is [var one] ? one : ObjectLists.Of(results), objects.Catalog.Of));
+                    OutputOption.Format(format!, results is [var one] ? one : ObjectLists.Of(results), objects.Catalog.Of),
+                    CancellationToken.None);
         }
         finally
         {
@@ -114,7 +116,8 @@ public sealed class ApplyCommand(TimeProvider time)
                 File = file,
             }.ApplyAsync(manifest, address, cancellationToken);
         if (applied.Outcome != "created" && applied.Object["metadata"]?["deletionTimestamp"] is not null)
-            await Console.Error.WriteLineAsync($"Warning: Detected changes to resource {address.Name} which is currently being deleted.");
+            await Console.Error.WriteLineAsync($"Warning: Detected changes to resource {address.Name} which is currently being deleted.",
+                CancellationToken.None);
         return applied;
     }
 }

@@ -52,7 +52,8 @@ public sealed class CanICommand
         var status = (await session.CreateAsync(ApiPath.Of<SelfSubjectAccessReview>(), review, cancellationToken)).Status;
         var allowed = status?.Allowed == true;
         string?[] answer = allowed ? ["yes"] : ["no", status?.Reason, status?.EvaluationError];
-        if (!arguments.GetValue(_quiet)) await Console.Out.WriteLineAsync(string.Join(" - ", answer.Where(a => !string.IsNullOrEmpty(a))));
+        if (!arguments.GetValue(_quiet)) await Console.Out.WriteLineAsync(string.Join(" - ", answer.Where(a => !string.IsNullOrEmpty(a))),
+            CancellationToken.None);
         return allowed ? 0 : 1;
     }
 
@@ -69,7 +70,7 @@ public sealed class CanICommand
         };
         var status = (await session.CreateAsync(ApiPath.Of<SelfSubjectRulesReview>(), review, cancellationToken)).Status;
         if (status?.Incomplete == true)
-            await Console.Error.WriteLineAsync($"Warning: the list may be incomplete: {status.EvaluationError}");
+            await Console.Error.WriteLineAsync($"Warning: the list may be incomplete: {status.EvaluationError}", CancellationToken.None);
         var resources =
             from rule in status?.ResourceRules ?? []
             from api in rule.ApiGroups ?? []
@@ -85,7 +86,8 @@ public sealed class CanICommand
             select new Row($"[{verb}]", "", "", "[]", $"[{url}]");
         var rows = resources.Concat(urls).OrderBy(row => row.Order, StringComparer.Ordinal).Select(row => row.Cells);
         await Console.Out.WriteAsync(
-            TextTable.LikeKubectl(["Resources", "Non-Resource URLs", "Resource Names", "Verbs"], rows, !arguments.GetValue(_noHeaders)));
+            TextTable.LikeKubectl(["Resources", "Non-Resource URLs", "Resource Names", "Verbs"], rows, !arguments.GetValue(_noHeaders)),
+            CancellationToken.None);
         return 0;
     }
 

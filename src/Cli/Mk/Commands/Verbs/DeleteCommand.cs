@@ -54,16 +54,17 @@ public sealed class DeleteCommand(TimeProvider time)
         {
             count++;
             if (warns && !chosen.Address.Type.Namespaced)
-                await Console.Error.WriteLineAsync("Warning: deleting cluster-scoped resources, not scoped to the provided namespace");
+                await Console.Error.WriteLineAsync("Warning: deleting cluster-scoped resources, not scoped to the provided namespace",
+                    CancellationToken.None);
             warns &= chosen.Address.Type.Namespaced;
             if (!_dryRun.IsClient(arguments))
                 deleted.Add((chosen.Address, await DeleteAsync(session, deletion, chosen, cancellationToken)));
             await Console.Out.WriteLineAsync(arguments.GetValue(_output) == "name"
                 ? chosen.Address.Display
-                : DeleteOptions.Outcome(chosen.Address, deletion.GracePeriod == 0) + _dryRun.Suffix(arguments));
+                : DeleteOptions.Outcome(chosen.Address, deletion.GracePeriod == 0) + _dryRun.Suffix(arguments), CancellationToken.None);
         }, ifNone: null, cancellationToken);
         if (exitCode != 0) return exitCode;
-        if (count == 0) await Console.Out.WriteLineAsync("No resources found");
+        if (count == 0) await Console.Out.WriteLineAsync("No resources found", CancellationToken.None);
         if (!arguments.GetValue(_wait) || deletion.IsDryRun) return 0;
         using var limit = DurationOption.Limit(_options.Timeout.Read(arguments));
         foreach (var (address, uid) in deleted)

@@ -38,17 +38,18 @@ public sealed class DescribeCommand(TimeProvider time)
         if (objects.Failures is { Count: 1, AreAllNotFound: true }
             && await AlikeAsync(session, objects, query, cancellationToken) is [_, ..] alike)
         {
-            foreach (var chosen in alike) await Console.Out.WriteLineAsync(await TextAsync(chosen));
+            foreach (var chosen in alike) await Console.Out.WriteLineAsync(await TextAsync(chosen), CancellationToken.None);
             return 0;
         }
 
         var shown = 0;
         foreach (var chosen in found)
             await objects.Failures.TryAsync(async () =>
-                await Console.Out.WriteAsync((shown++ > 0 ? "\n\n" : "") + await TextAsync(chosen)));
+                await Console.Out.WriteAsync((shown++ > 0 ? "\n\n" : "") + await TextAsync(chosen), CancellationToken.None));
         if (found.Count == 0 && objects.Failures.Count == 0)
             await Console.Error.WriteLineAsync(
-                query.AllNamespaces ? "No resources found" : $"No resources found in {session.Namespace} namespace.");
+                query.AllNamespaces ? "No resources found" : $"No resources found in {session.Namespace} namespace.",
+                CancellationToken.None);
         return await objects.Failures.ReportAsync();
     }
 

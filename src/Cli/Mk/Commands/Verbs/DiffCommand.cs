@@ -83,11 +83,11 @@ public sealed class DiffCommand(TimeProvider time)
             await SkipDeletedTypesAsync(session, catalog, [from, to], targets.All(t => t.Type.Namespaced), cancellationToken);
         await Console.Error.WriteLineAsync(changes.Count > 0 ? $"From {from} to {to}:"
             : _failures > 0 ? $"The comparison is incomplete. Apart from the errors above, nothing differs{Scope(targets, ns)}."
-            : $"No changes{Scope(targets, ns)} from {from} to {to}.");
+            : $"No changes{Scope(targets, ns)} from {from} to {to}.", CancellationToken.None);
         if (changes.Count == 0) return _failures > 0 ? Failure : 0;
         await Console.Out.WriteAsync(arguments.GetValue(_summary)
             ? TextTable.Format(["NAMESPACE", "NAME", "CHANGE"], changes.Select(c => new[] { c.Diff.Namespace, c.Name, c.Diff.Change }))
-            : string.Concat(changes.Select(c => c.Diff.Unified($"{Title(c)}\t{from}", $"{Title(c)}\t{to}"))));
+            : string.Concat(changes.Select(c => c.Diff.Unified($"{Title(c)}\t{from}", $"{Title(c)}\t{to}"))), CancellationToken.None);
         return _failures > 0 ? Failure : 1;
     }
 

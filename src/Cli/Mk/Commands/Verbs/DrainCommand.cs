@@ -66,7 +66,7 @@ public sealed class DrainCommand(TimeProvider time)
         foreach (var name in await _nodes.MarkAsync(session, arguments, unschedulable: true, cancellationToken))
         {
             if (await DrainAsync(session, name, arguments, cancellationToken) is [_, ..] problems) pending.Add((name, problems));
-            else await Console.Out.WriteLineAsync($"node/{name} drained{DryRun.Suffix(arguments)}");
+            else await Console.Out.WriteLineAsync($"node/{name} drained{DryRun.Suffix(arguments)}", CancellationToken.None);
         }
 
         return pending.Count == 0 ? 0 : throw new CommandLineException(string.Join('\n',
@@ -85,9 +85,9 @@ public sealed class DrainCommand(TimeProvider time)
             new DrainConsent(arguments.GetValue(_ignoreDaemonSets), arguments.GetValue(_deleteEmptyDir), arguments.GetValue(_force));
         var (leaving, problems, warnings) = await DrainPlan.ReadAsync(session, node, consent, cancellationToken);
         if (problems.Count > 0) return problems;
-        if (warnings.Count > 0) await Console.Error.WriteLineAsync("Warning: " + string.Join("; ", warnings));
+        if (warnings.Count > 0) await Console.Error.WriteLineAsync("Warning: " + string.Join("; ", warnings), CancellationToken.None);
         foreach (var pod in DryRun.IsClient(arguments) || !arguments.GetValue(_disableEviction) ? leaving : [])
-            await Console.Out.WriteLineAsync($"evicting pod {pod.Key}{DryRun.Suffix(arguments)}");
+            await Console.Out.WriteLineAsync($"evicting pod {pod.Key}{DryRun.Suffix(arguments)}", CancellationToken.None);
         if (DryRun.IsClient(arguments)) return [];
         using var limit = DurationOption.Limit(_timeout.Read(arguments));
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
@@ -124,7 +124,8 @@ public sealed class DrainCommand(TimeProvider time)
             catch (StatusException e) when (e.Status.Code == 429)
             {
                 await Console.Error.WriteLineAsync(
-                    $"error when evicting pods/\"{name}\" -n \"{ns}\" (will retry after {Retry.TotalSeconds:0}s): {e.Status.Message}");
+                    $"error when evicting pods/\"{name}\" -n \"{ns}\" (will retry after {Retry.TotalSeconds:0}s): {e.Status.Message}",
+                    CancellationToken.None);
                 await Task.Delay(Retry, time, cancellationToken);
             }
         }
@@ -135,7 +136,8 @@ public sealed class DrainCommand(TimeProvider time)
         while (await TryGetAsync<PodList>(session, $"{ApiPath.Of<Pod>(ns)}?fieldSelector={selector}", cancellationToken) is { } list
             && list.Items.Any(left => left.Uid == pod.Uid))
             await Task.Delay(TimeSpan.FromMilliseconds(300), time, cancellationToken);
-        await Console.Out.WriteLineAsync($"pod/{name} {(arguments.GetValue(_disableEviction) ? "deleted" : "evicted")}");
+        await Console.Out.WriteLineAsync($"pod/{name} {(arguments.GetValue(_disableEviction) ? "deleted" : "evicted")}",
+            CancellationToken.None);
     }
 
     /// <summary>Requests the eviction of a pod, or with <c>--disable-eviction</c> its deletion.</summary>

@@ -74,7 +74,8 @@ internal sealed class EventsCommand(TimeProvider time)
         }
         else
         {
-            await Console.Error.WriteLineAsync(ns is null ? "No events found." : $"No events found in {ns} namespace.");
+            await Console.Error.WriteLineAsync(ns is null ? "No events found." : $"No events found in {ns} namespace.",
+                CancellationToken.None);
         }
 
         return 0;

@@ -31,7 +31,8 @@ public static class ExecCommand
             var chosen = PodFinder.Container(target, arguments.GetValue(container));
             var terminal = arguments.GetValue(tty) && !Console.IsInputRedirected;
             if (arguments.GetValue(tty) && !terminal && !arguments.GetValue(quiet))
-                await Console.Error.WriteLineAsync("Unable to use a TTY - input is not a terminal or the right kind of file");
+                await Console.Error.WriteLineAsync("Unable to use a TTY - input is not a terminal or the right kind of file",
+                    CancellationToken.None);
             List<string> query = [$"container={Uri.EscapeDataString(chosen)}", "stdout=true", terminal ? "tty=true" : "stderr=true"];
             if (arguments.GetValue(stdin)) query.Add("stdin=true");
             query.AddRange(words.After.Select(w => "command=" + Uri.EscapeDataString(w)));

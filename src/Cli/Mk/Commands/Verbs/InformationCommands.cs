@@ -58,7 +58,8 @@ public static class InformationCommands
                     && CommaLists.Split(arguments.GetValue(categories)).All(r.Categories.Contains)).ToList();
             if (format == "name")
             {
-                foreach (var resource in chosen) await Console.Out.WriteLineAsync(resource.GroupResource.ToString());
+                foreach (var resource in chosen) await Console.Out.WriteLineAsync(resource.GroupResource.ToString(),
+                    CancellationToken.None);
                 return 0;
             }
 
@@ -70,7 +71,7 @@ public static class InformationCommands
                         : Array.Empty<string>()]);
             await Console.Out.WriteAsync(
                 TextTable.LikeKubectl(["NAME", "SHORTNAMES", "APIVERSION", "NAMESPACED", "KIND", .. more], rows,
-                    withHeader: !arguments.GetValue(noHeaders)));
+                    withHeader: !arguments.GetValue(noHeaders)), CancellationToken.None);
             return 0;
         });
     }
@@ -82,7 +83,7 @@ public static class InformationCommands
             {
                 var catalog = await ResourceCatalog.ReadAsync(session, cancellation);
                 foreach (var version in catalog.All.Select(r => r.ApiVersion).Distinct().Order(StringComparer.Ordinal))
-                    await Console.Out.WriteLineAsync(version);
+                    await Console.Out.WriteLineAsync(version, CancellationToken.None);
                 return 0;
             });
 
@@ -111,7 +112,7 @@ public static class InformationCommands
                     (user?.Extra
                         ?? new Dictionary<string, IReadOnlyList<string>>()).OrderBy(e => e.Key, StringComparer.Ordinal).Select(
                             e => new[] { $"Extra: {e.Key}", $"[{string.Join(' ', e.Value)}]" }));
-                await Console.Out.WriteAsync(TextTable.Format(["ATTRIBUTE", "VALUE"], rows));
+                await Console.Out.WriteAsync(TextTable.Format(["ATTRIBUTE", "VALUE"], rows), CancellationToken.None);
                 return 0;
             });
     }

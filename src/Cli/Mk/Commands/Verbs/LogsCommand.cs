@@ -143,7 +143,8 @@ public sealed class LogsCommand(TimeProvider time)
             if (arguments.GetValue(_words) is { Length: > 0 }) throw new CommandException("only a selector (-l) or a POD name is allowed");
             var list = await session.GetAsync<PodList>(
                 $"{ApiPath.Of<Pod>(session.Namespace)}?labelSelector={Uri.EscapeDataString(labels)}", cancellationToken);
-            if (list.Items.Count == 0) await Console.Error.WriteLineAsync($"No resources found in {session.Namespace} namespace.");
+            if (list.Items.Count == 0) await Console.Error.WriteLineAsync($"No resources found in {session.Namespace} namespace.",
+                CancellationToken.None);
             return list.Items;
         }
 

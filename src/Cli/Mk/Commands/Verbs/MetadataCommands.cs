@@ -80,7 +80,7 @@ public sealed class MetadataCommands
     {
         var (before, sends) = (Members(chosen.Item), !_write.DryRun.IsClient(arguments));
         foreach (var (key, _) in changes.Where(c => IsLabel && sends && c.Value is null && !before.ContainsKey(c.Key)))
-            await Console.Out.WriteLineAsync($"label {GoText.Quote(key)} not found.");
+            await Console.Out.WriteLineAsync($"label {GoText.Quote(key)} not found.", CancellationToken.None);
         var item = Apply(chosen.Item, changes, arguments.GetValue(_overwrite));
         var differing = changes.Where(c => (string?)before[c.Key] != c.Value).ToList();
         if (sends && (differing.Count > 0 || !IsLabel))

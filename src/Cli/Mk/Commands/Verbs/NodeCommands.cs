@@ -53,7 +53,7 @@ internal sealed class NodeCommands
             }
 
             await Console.Out.WriteLineAsync(
-                $"{address.Display} {(already ? "already " : "")}{(unschedulable ? "" : "un")}cordoned{suffix}");
+                $"{address.Display} {(already ? "already " : "")}{(unschedulable ? "" : "un")}cordoned{suffix}", CancellationToken.None);
         }
 
         return [.. nodes.Select(node => node.Address.Name)];

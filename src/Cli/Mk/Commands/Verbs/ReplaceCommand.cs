@@ -138,7 +138,8 @@ internal sealed class ReplaceCommand(TimeProvider time)
         {
             await deletion.SendAsync(session, chosen.Address, cancellationToken);
             await Console.Out.WriteLineAsync(
-                _write.Format(arguments) == "name" ? chosen.Address.Display : DeleteOptions.Outcome(chosen.Address, isForced: false));
+                _write.Format(arguments) == "name" ? chosen.Address.Display : DeleteOptions.Outcome(chosen.Address, isForced: false),
+                CancellationToken.None);
         }
         catch (StatusException e)
         {

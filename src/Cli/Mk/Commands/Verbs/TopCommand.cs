@@ -57,7 +57,7 @@ internal sealed class TopCommand
         var metrics = await ReadAsync<NodeMetrics>(session, $"{Metrics}/nodes", name, query, cancellationToken);
         if (metrics.Count == 0) throw new CommandException(NotYet);
         var nodes = await ReadAsync<Node>(session, ApiPath.Of<Node>(), name, query, cancellationToken);
-        await Console.Out.WriteAsync(table.Nodes(metrics, nodes, arguments.GetValue(_capacity)));
+        await Console.Out.WriteAsync(table.Nodes(metrics, nodes, arguments.GetValue(_capacity)), CancellationToken.None);
         return 0;
     }
 
@@ -73,10 +73,12 @@ internal sealed class TopCommand
         var path = ns is null ? $"{Metrics}/pods" : $"{Metrics}/namespaces/{Uri.EscapeDataString(ns)}/pods";
         var metrics = await ReadAsync<PodMetrics>(session, path, name, query, cancellationToken);
         if (metrics.Count > 0)
-            await Console.Out.WriteAsync(table.Pods(metrics, ns is null, arguments.GetValue(_containers), arguments.GetValue(_sum)));
+            await Console.Out.WriteAsync(table.Pods(metrics, ns is null, arguments.GetValue(_containers), arguments.GetValue(_sum)),
+                CancellationToken.None);
         else if ((await ReadAsync<Pod>(session, ApiPath.Of<Pod>(ns), null, query, cancellationToken)).Count > 0)
             throw new CommandException(NotYet);
-        else await Console.Error.WriteLineAsync(ns is null ? "No resources found" : $"No resources found in {ns} namespace.");
+        else await Console.Error.WriteLineAsync(ns is null ? "No resources found" : $"No resources found in {ns} namespace.",
+            CancellationToken.None);
         return 0;
     }
 

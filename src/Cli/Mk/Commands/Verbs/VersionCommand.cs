@@ -43,7 +43,8 @@ public static class VersionCommand
         new Connection().Verb(new Command("cluster-info", "Display cluster information"), async (session, _, cancellation) =>
         {
             await session.GetAsync("/version", cancellation);
-            await Console.Out.WriteLineAsync($"Kubernetes control plane is running at {session.Client.Server.ToString().TrimEnd('/')}");
+            await Console.Out.WriteLineAsync($"Kubernetes control plane is running at {session.Client.Server.ToString().TrimEnd('/')}",
+                CancellationToken.None);
             return 0;
         });
 

@@ -59,7 +59,8 @@ public sealed class ServerSideApply(ApiSession session, string manager, bool for
         catch (StatusException e)
         {
             await Console.Error.WriteLineAsync(
-                $"Warning: {failure}. This is non-fatal and will be retried next time you apply. Error: {e.Status.Message}");
+                $"Warning: {failure}. This is non-fatal and will be retried next time you apply. Error: {e.Status.Message}",
+                CancellationToken.None);
             return live;
         }
     }

@@ -57,10 +57,11 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
         var found = await SearchAsync(wanted, now, r => ReadAsync(session, r, cancellationToken));
         if (found.Time > wanted)
             await Console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-                $"Warning: the history does not go back to {wanted.ToLocalTime():yyyy-MM-dd HH:mm:ss}; it begins at {found}"));
+                $"Warning: the history does not go back to {wanted.ToLocalTime():yyyy-MM-dd HH:mm:ss}; it begins at {found}"),
+                CancellationToken.None);
         else if (wanted - found.Time > TimeSpan.FromMinutes(1))
             await Console.Error.WriteLineAsync($"Warning: no Lease was renewed for a while after {found}, so the result may include "
-                + "later changes; a resource version is exact");
+                + "later changes; a resource version is exact", CancellationToken.None);
         return found;
     }
 

@@ -57,7 +57,7 @@ internal sealed class EditCommand
         finally
         {
             if (isDone || !file.HasChanges) File.Delete(file.Path);
-            else await Console.Error.WriteLineAsync($"A copy of your changes has been stored to \"{file.Path}\"");
+            else await Console.Error.WriteLineAsync($"A copy of your changes has been stored to \"{file.Path}\"", CancellationToken.None);
         }
     }
 
@@ -76,7 +76,8 @@ internal sealed class EditCommand
             var isEmpty = text.Split('\n').All(line => line.Trim() is "" or ['#', ..]);
             if (text == first || isEmpty)
             {
-                await Console.Error.WriteLineAsync(isEmpty ? "Edit cancelled, saved file was empty." : "Edit cancelled, no changes made.");
+                await Console.Error.WriteLineAsync(isEmpty ? "Edit cancelled, saved file was empty." : "Edit cancelled, no changes made.",
+                    CancellationToken.None);
                 return;
             }
 
@@ -129,12 +130,12 @@ internal sealed class EditCommand
                 schema is null ? PatchMediaTypes.Merge : PatchMediaTypes.StrategicMerge, cancellationToken);
             await Console.Out.WriteAsync(arguments.GetValue(_output) is { } format
                 ? OutputOption.Format(format, WithoutManagedFields(after), _ => address.Type)
-                : $"{address.Display} {(patch.Count == 0 ? "skipped" : "edited")}\n");
+                : $"{address.Display} {(patch.Count == 0 ? "skipped" : "edited")}\n", CancellationToken.None);
             return null;
         }
         catch (StatusException e) when (e.IsInvalid || e.IsBadRequest || e.IsUnclassified)
         {
-            await Console.Error.WriteLineAsync($"error: {name} is invalid");
+            await Console.Error.WriteLineAsync($"error: {name} is invalid", CancellationToken.None);
             var causes = e.Status.Details?.Causes is [_, ..] all ? all.Select(c => $"{c.Field}: {c.Message}") : [e.Message];
             return $"{name} was not valid:{string.Concat(causes.Select(cause => "\n* " + cause))}";
         }

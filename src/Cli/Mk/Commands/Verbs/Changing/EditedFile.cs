@@ -35,7 +35,7 @@ internal sealed class EditedFile(string extension)
             UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
         };
         await using (var writer = new StreamWriter(Path, options))
-            await writer.WriteAsync(extension == "json" ? text : Header + comments + text);
+            await writer.WriteAsync(extension == "json" ? text : Header + comments + text, CancellationToken.None);
 
         // The variable is a command with arguments, such as `code --wait`. The file's name is not part of the shell's text.
         var editor = Variable("KUBE_EDITOR") ?? Variable("EDITOR") ?? "vi";

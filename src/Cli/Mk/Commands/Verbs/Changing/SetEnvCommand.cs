@@ -56,7 +56,8 @@ internal sealed partial class SetEnvCommand
         if (containers.Count == 0)
         {
             await Console.Error.WriteLineAsync(
-                $"Warning: {address.Type.Kind}/{address.Name} does not have any containers matching {GoText.Quote(pattern)}");
+                $"Warning: {address.Type.Kind}/{address.Name} does not have any containers matching {GoText.Quote(pattern)}",
+                CancellationToken.None);
         }
 
         if (!arguments.GetValue(_overwrite) && containers.Select(changes.Overwritten).FirstOrDefault(v => v is not null) is { } old)
@@ -71,8 +72,9 @@ internal sealed partial class SetEnvCommand
 
         foreach (var container in containers.Select(changes.Apply))
         {
-            await Console.Out.WriteLineAsync($"# {address.Type.Kind} {address.Name}, container {container.Name}");
-            foreach (var variable in container.Env ?? []) await Console.Out.WriteLineAsync(EnvChanges.Line(variable));
+            await Console.Out.WriteLineAsync($"# {address.Type.Kind} {address.Name}, container {container.Name}", CancellationToken.None);
+            foreach (var variable in container.Env ?? []) await Console.Out.WriteLineAsync(EnvChanges.Line(variable),
+                CancellationToken.None);
         }
     }
 
@@ -98,7 +100,7 @@ internal sealed partial class SetEnvCommand
             foreach (var key in all.Where(key => keys.Count == 0 || keys.Contains(key)))
             {
                 var name = NotInName().Replace(key, "_").ToUpperInvariant();
-                if (name != key) await Console.Error.WriteLineAsync($"Warning: key {key} transferred to {name}");
+                if (name != key) await Console.Error.WriteLineAsync($"Warning: key {key} transferred to {name}", CancellationToken.None);
                 variables.Add(new EnvVar
                 {
                     Name = name,

@@ -61,7 +61,8 @@ internal sealed record ConfigAction(KubeconfigSet Files, ParseResult Arguments, 
         command.SetAction(async (arguments, _) =>
         {
             var given = names is null ? [] : arguments.GetValue(words) ?? [];
-            await Console.Out.WriteAsync(run(KubeconfigSet.Paths(arguments.GetValue(kubeconfig)), arguments, given));
+            await Console.Out.WriteAsync(run(KubeconfigSet.Paths(arguments.GetValue(kubeconfig)), arguments, given),
+                CancellationToken.None);
             return 0;
         });
         return command;

@@ -62,7 +62,8 @@ internal sealed class AccountTokenCommand
         if (_write.Format(arguments) is not null) await _write.PrintAsync(arguments, Requests, answer, "created");
         else
             await Console.Out.WriteAsync(
-                ApiJson.FromDocument<TokenRequest>(answer).Status?.Token + (Console.IsOutputRedirected ? "" : "\n"));
+                ApiJson.FromDocument<TokenRequest>(answer).Status?.Token + (Console.IsOutputRedirected ? "" : "\n"),
+                CancellationToken.None);
         return 0;
     }
 

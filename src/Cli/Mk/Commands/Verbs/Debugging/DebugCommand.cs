@@ -34,7 +34,7 @@ internal sealed class DebugCommand(ApiSession session, DebugRequest request)
             throw new CommandException("-i/--stdin is required for containers with -t/--tty=true");
         if (request.Profile.Name == DebugProfile.Legacy)
             await Console.Error.WriteLineAsync("--profile=legacy is deprecated and planned to be removed in v1.39. "
-                + "It is recommended to specify other profile, for example \"--profile=general\".");
+                + "It is recommended to specify other profile, for example \"--profile=general\".", CancellationToken.None);
 
         var query = new ObjectQuery { Words = request.Targets }.OfType("pods");
         var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);

@@ -35,7 +35,7 @@ internal sealed class DebugSession(ApiSession session, DebugRequest request, Pod
                 var state = StateIn(change.Object);
                 if (state is { Waiting: null }) return state;
                 if (state?.Waiting?.Message is [_, ..] message && !request.IsQuiet)
-                    await Console.Error.WriteLineAsync($"Warning: container {container}: {message}");
+                    await Console.Error.WriteLineAsync($"Warning: container {container}: {message}", CancellationToken.None);
             }
         }
     }
@@ -52,10 +52,11 @@ internal sealed class DebugSession(ApiSession session, DebugRequest request, Pod
         if (!request.IsQuiet)
         {
             if (request.HasTerminal && !isTerminal)
-                await Console.Error.WriteLineAsync("Unable to use a TTY - input is not a terminal or the right kind of file");
+                await Console.Error.WriteLineAsync("Unable to use a TTY - input is not a terminal or the right kind of file",
+                    CancellationToken.None);
             await Console.Error.WriteLineAsync("All commands and output from this session will be recorded in container logs, including "
-                + "credentials and sensitive information passed through the command prompt.");
-            await Console.Error.WriteLineAsync("If you don't see a command prompt, try pressing enter.");
+                + "credentials and sensitive information passed through the command prompt.", CancellationToken.None);
+            await Console.Error.WriteLineAsync("If you don't see a command prompt, try pressing enter.", CancellationToken.None);
         }
 
         try
@@ -66,11 +67,12 @@ internal sealed class DebugSession(ApiSession session, DebugRequest request, Pod
         }
         catch (Exception e) when (e is StatusException or CommandException or WebSocketException)
         {
-            await Console.Error.WriteLineAsync($"warning: couldn't attach to pod/{pod.Name}, falling back to streaming logs: {e.Message}");
+            await Console.Error.WriteLineAsync($"warning: couldn't attach to pod/{pod.Name}, falling back to streaming logs: {e.Message}",
+                CancellationToken.None);
             return false;
         }
 
-        if (isTerminal && !request.IsQuiet) await Console.Out.WriteLineAsync(Farewell());
+        if (isTerminal && !request.IsQuiet) await Console.Out.WriteLineAsync(Farewell(), CancellationToken.None);
         return true;
     }
 

@@ -31,7 +31,8 @@ internal sealed class ApplyPreview(ApiSession session, string manager)
             if (IsServerSide) return (live, await ApplyAsync(config, address, cancellationToken));
             if (live is null) return (null, await CreateAsync(config, address, cancellationToken));
             if (conflicts == MaxConflicts)
-                await Console.Error.WriteLineAsync($"Warning: {address.Display} keeps changing, diffing without lock");
+                await Console.Error.WriteLineAsync($"Warning: {address.Display} keeps changing, diffing without lock",
+                    CancellationToken.None);
             try
             {
                 return (live, await PatchAsync(config, live, address, isLocked: conflicts < MaxConflicts, cancellationToken));

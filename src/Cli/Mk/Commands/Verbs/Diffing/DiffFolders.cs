@@ -28,7 +28,7 @@ internal sealed class DiffFolders : IDisposable
         if (own is null && Programs.Find("diff") is null)
         {
             var text = Unified();
-            await Console.Out.WriteAsync(text);
+            await Console.Out.WriteAsync(text, CancellationToken.None);
             return text.Length > 0;
         }
 
@@ -67,7 +67,7 @@ internal sealed class DiffFolders : IDisposable
     private async Task<int> RunDiffAsync(CancellationToken cancellationToken)
     {
         using var diff = Programs.Start(new ProcessStartInfo("diff", ["-u", "-N", _live, _merged]) { RedirectStandardOutput = true });
-        await Console.Out.WriteAsync(await diff.StandardOutput.ReadToEndAsync(cancellationToken));
+        await Console.Out.WriteAsync(await diff.StandardOutput.ReadToEndAsync(cancellationToken), CancellationToken.None);
         await diff.WaitForExitAsync(cancellationToken);
         return diff.ExitCode;
     }

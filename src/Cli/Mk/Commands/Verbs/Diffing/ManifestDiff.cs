@@ -49,7 +49,8 @@ internal sealed class ManifestDiff
             var (live, merged) = await preview.OfAsync(chosen, cancellationToken);
             if (live?["metadata"]?["deletionTimestamp"] is not null)
                 await Console.Error.WriteLineAsync(
-                    $"Warning: Detected changes to resource {chosen.Address.Name} which is currently being deleted.");
+                    $"Warning: Detected changes to resource {chosen.Address.Name} which is currently being deleted.",
+                    CancellationToken.None);
             Add(folders, chosen.Address, live, merged, arguments);
         }
 

@@ -60,8 +60,8 @@ internal sealed partial class ExplainCommand
 
         var document = new OpenApiDocument(await session.GetAsync($"/openapi/v3/{root}", cancellationToken));
         var kind = document.KindOf($"/{root}", type.Plural) ?? throw new CommandException($"GVR ({resource}) not found in OpenAPI schema");
-        await Console.Out.WriteAsync(Explanation.Heading(kind));
-        await Console.Out.WriteAsync(new Explanation(document, arguments.GetValue(_recursive)).Of(kind, fields));
+        await Console.Out.WriteAsync(Explanation.Heading(kind), CancellationToken.None);
+        await Console.Out.WriteAsync(new Explanation(document, arguments.GetValue(_recursive)).Of(kind, fields), CancellationToken.None);
         return 0;
     }
 

@@ -51,7 +51,7 @@ internal sealed class PortForwardCommand
         var accepting = Task.WhenAll(listeners.Select(l => AcceptAsync(session, pod, l.Socket, l.Remote, stop.Token)));
         try
         {
-            await Console.Error.WriteLineAsync(await _failure.Task.WaitAsync(cancellationToken));
+            await Console.Error.WriteLineAsync(await _failure.Task.WaitAsync(cancellationToken), CancellationToken.None);
             throw new CommandException("lost connection to pod");
         }
         catch (OperationCanceledException)
@@ -117,7 +117,7 @@ internal sealed class PortForwardCommand
             while (true)
             {
                 var client = await listener.AcceptAsync(cancellationToken);
-                await Console.Out.WriteLineAsync($"Handling connection for {local}");
+                await Console.Out.WriteLineAsync($"Handling connection for {local}", CancellationToken.None);
                 connections.RemoveAll(c => c.IsCompleted);
                 connections.Add(ForwardAsync(session, pod, client, new PortPair(local, remote), cancellationToken));
             }

@@ -51,7 +51,8 @@ public sealed class GetCommand(TimeProvider time)
         if (query is { Words.Count: 0, Files.Count: 0 } && !watches)
         {
             await Console.Error.WriteLineAsync(
-                "You must specify the type of resource to get. Use \"mk api-resources\" for a complete list of supported resources.\n");
+                "You must specify the type of resource to get. Use \"mk api-resources\" for a complete list of supported resources.\n",
+                CancellationToken.None);
             throw Words.Mistake(arguments,
                 "Required resource not specified.\nUse \"mk explain <resource>\" for a detailed description of that resource (e.g. mk explain pods).");
         }
@@ -71,7 +72,7 @@ public sealed class GetCommand(TimeProvider time)
         if (Array.Find<Option>([_watch, _watchOnly, _subresource, _raw], o => arguments.GetResult(o) is { Implicit: false }) is { } other)
             throw new CommandException($"--at cannot be used with {other.Name}");
         var moment = await Moment.FindAsync(session, when, time, cancellationToken);
-        await Console.Error.WriteLineAsync($"As of {moment}:");
+        await Console.Error.WriteLineAsync($"As of {moment}:", CancellationToken.None);
         return moment;
     }
 

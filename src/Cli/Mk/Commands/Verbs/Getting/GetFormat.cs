@@ -70,14 +70,15 @@ internal sealed class GetFormat(TimeProvider time)
             var rows = tables.SelectMany(table => table.Objects.Zip(table.Body(options))).Where(row => objects.Matches(row.First)).ToList();
             if (rows.Count == 0) continue;
             if (order is not null) rows = [.. order.Sort(rows, row => row.First)];
-            if (shown++ > 0 && hasHeaders) await Console.Out.WriteLineAsync();
-            await Console.Out.WriteAsync(TextTable.LikeKubectl(tables[0].Header(options), rows.Select(row => row.Second), hasHeaders));
+            if (shown++ > 0 && hasHeaders) await Console.Out.WriteLineAsync(CancellationToken.None);
+            await Console.Out.WriteAsync(TextTable.LikeKubectl(tables[0].Header(options), rows.Select(row => row.Second), hasHeaders),
+                CancellationToken.None);
         }
 
         if (shown > 0 || objects.Failures.Count > 0 || objects.Failures.IgnoresNotFound) return;
         await Console.Error.WriteLineAsync(!query.AllNamespaces && runs.TrueForAll(run => run.Type.Namespaced)
             ? $"No resources found in {session.Namespace} namespace."
-            : "No resources found");
+            : "No resources found", CancellationToken.None);
     }
 
     /// <summary>Prints the object if the command line implies one, and otherwise a List.</summary>
@@ -91,7 +92,8 @@ internal sealed class GetFormat(TimeProvider time)
             ? only
             : ObjectLists.Of(Order(arguments)?.Sort(items, item => item) ?? items, new JsonObject { ["resourceVersion"] = "" });
         await Console.Out.WriteAsync(
-            OutputOption.Format(arguments.GetValue(_output)!, document, objects.Catalog.Of, !arguments.GetValue(_noHeaders)));
+            OutputOption.Format(arguments.GetValue(_output)!, document, objects.Catalog.Of, !arguments.GetValue(_noHeaders)),
+            CancellationToken.None);
     }
 
     private ObjectOrder? Order(ParseResult arguments) => arguments.GetValue(_sortBy) is { Length: > 0 } path ? ObjectOrder.By(path) : null;

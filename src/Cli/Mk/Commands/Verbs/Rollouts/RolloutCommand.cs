@@ -48,7 +48,7 @@ public sealed class RolloutCommand(TimeProvider time)
                 return act(session, chosen, arguments, cancellation);
             }, ifNone: null, cancellation);
             if (count == 0 && exitCode == 0 && tellsOfNone)
-                await Console.Error.WriteLineAsync($"No resources found in {session.Namespace} namespace.");
+                await Console.Error.WriteLineAsync($"No resources found in {session.Namespace} namespace.", CancellationToken.None);
             return exitCode;
         };
     }
@@ -136,7 +136,7 @@ public sealed class RolloutCommand(TimeProvider time)
             var workload = Workload.Of(chosen.Address.Type, chosen.Item)
                 ?? throw new CommandException($"no history viewer has been implemented for \"{GroupKind(chosen.Address)}\"");
             var text = HistoryText(await workload.HistoryAsync(session, cancellation), arguments.GetValue(revision));
-            await Console.Out.WriteLineAsync($"{chosen.Address.Display} {text}");
+            await Console.Out.WriteLineAsync($"{chosen.Address.Display} {text}", CancellationToken.None);
         }, tellsOfNone: false);
         return new Connection().Verb(command, (session, arguments, cancellation) => arguments.GetValue(revision) is < 0 and var wrong
             ? throw new CommandException($"revision must be a positive integer: {wrong}")

@@ -41,7 +41,8 @@ internal sealed class RolloutUndo
         {
             await Console.Error.WriteLineAsync($"Warning: resource {address.InErrors} was previously managed with 'mk apply'. "
                 + $"Rolling back will not update the {LastApplied.Annotation} annotation, which may cause unexpected behavior on future "
-                + "'mk apply' operations. Consider using 'mk apply' with your previous configuration file instead.");
+                + "'mk apply' operations. Consider using 'mk apply' with your previous configuration file instead.",
+                CancellationToken.None);
         }
 
         var workload = Workload.Of(address.Type, chosen.Item)
@@ -56,7 +57,7 @@ internal sealed class RolloutUndo
             outcome = $"skipped rollback (current template already matches revision {number})";
         else
             await RestoreAsync(session, address, arguments, Patch(workload, revision), cancellationToken);
-        await Console.Out.WriteLineAsync($"{address.Display} {outcome}{_dryRun.Suffix(arguments)}");
+        await Console.Out.WriteLineAsync($"{address.Display} {outcome}{_dryRun.Suffix(arguments)}", CancellationToken.None);
     }
 
     private async Task RestoreAsync(ApiSession session, ObjectAddress address, ParseResult arguments, JsonNode patch,

@@ -31,7 +31,7 @@ internal sealed class Attachment(ApiSession session, Pod pod, TimeSpan timeout, 
         }
         catch (StatusException e) when (!started.IsTerminal)
         {
-            await Console.Error.WriteLineAsync($"warning: couldn't fetch pre-attach logs: {e.Message}");
+            await Console.Error.WriteLineAsync($"warning: couldn't fetch pre-attach logs: {e.Message}", CancellationToken.None);
         }
 
         if (started.IsTerminal) return;
@@ -41,7 +41,8 @@ internal sealed class Attachment(ApiSession session, Pod pod, TimeSpan timeout, 
         }
         catch (Exception e) when (e is StatusException or CommandException or WebSocketException)
         {
-            await Console.Error.WriteLineAsync($"warning: couldn't attach to pod/{pod.Name}, falling back to streaming logs: {e.Message}");
+            await Console.Error.WriteLineAsync($"warning: couldn't attach to pod/{pod.Name}, falling back to streaming logs: {e.Message}",
+                CancellationToken.None);
             await PrintLogAsync(cancellationToken);
         }
     }
@@ -55,7 +56,7 @@ internal sealed class Attachment(ApiSession session, Pod pod, TimeSpan timeout, 
         if (ended.Status?.ContainerStatuses?.FirstOrDefault(c => c.Name == First.Name)?.State?.Terminated
             is not { ExitCode: not 0 } end)
             throw new CommandException($"pod {pod.Key} failed with unknown exit code");
-        await Console.Error.WriteLineAsync($"pod {pod.Key} terminated ({end.Reason})\n{end.Message}".TrimEnd());
+        await Console.Error.WriteLineAsync($"pod {pod.Key} terminated ({end.Reason})\n{end.Message}".TrimEnd(), CancellationToken.None);
         return end.ExitCode;
     }
 
@@ -66,10 +67,11 @@ internal sealed class Attachment(ApiSession session, Pod pod, TimeSpan timeout, 
         if (!IsQuiet)
         {
             if (wantsTerminal && !isTerminal)
-                await Console.Error.WriteLineAsync("Unable to use a TTY - input is not a terminal or the right kind of file");
+                await Console.Error.WriteLineAsync("Unable to use a TTY - input is not a terminal or the right kind of file",
+                    CancellationToken.None);
             await Console.Error.WriteLineAsync("All commands and output from this session will be recorded in container logs, including "
-                + "credentials and sensitive information passed through the command prompt.");
-            await Console.Error.WriteLineAsync("If you don't see a command prompt, try pressing enter.");
+                + "credentials and sensitive information passed through the command prompt.", CancellationToken.None);
+            await Console.Error.WriteLineAsync("If you don't see a command prompt, try pressing enter.", CancellationToken.None);
         }
 
         var path = $"{PathOf("attach")}&stdout=true&{(isTerminal ? "tty" : "stderr")}=true{(HasInput ? "&stdin=true" : "")}";

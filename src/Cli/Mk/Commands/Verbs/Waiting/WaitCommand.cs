@@ -49,7 +49,7 @@ public sealed class WaitCommand(TimeProvider time)
                     if (!await ReachesAsync(session, address, item, goal, limit.Token, cancellationToken))
                         throw timeout == TimeSpan.Zero
                             ? new CommandException($"condition not met for {address.InErrors}") : address.TimedOut();
-                    await Console.Out.WriteLineAsync($"{address.Display} condition met");
+                    await Console.Out.WriteLineAsync($"{address.Display} condition met", CancellationToken.None);
                 }
             });
         }
