@@ -31,7 +31,7 @@ internal sealed partial class TestingJson(IJsonTypeInfoResolver bodies)
         return this;
     }
 
-    public JsonTypeInfo<T> Of<T>() => (JsonTypeInfo<T>)_options.GetTypeInfo(typeof(T));
+    public JsonTypeInfo<T> Of<T>() => _options.GetTypeInfo<T>();
 
     /// <exception cref="StatusException">400, if the body is not a <typeparamref name="T"/> or has a member that it lacks.</exception>
     public async Task<T> ReadAsync<T>(HttpContext http)

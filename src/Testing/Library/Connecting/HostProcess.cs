@@ -102,7 +102,7 @@ internal sealed class HostProcess
     public async Task<string> ExplainAsync()
     {
         // Its sockets close a moment before it has exited.
-        await Task.WhenAny(_process.WaitForExitAsync(), Task.Delay(ExitDelay)).ConfigureAwait(false);
+        await _process.WaitForExitAsync().WaitAsync(ExitDelay).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var state = HasExited ? $"The host has exited with code {_process.ExitCode}." : $"The host is running as process {Id}.";
         lock (_errors) return string.Join('\n', _errors.Prepend(state));
     }

@@ -135,7 +135,12 @@ public sealed class NodeCredentialTests : IAsyncLifetime, IImagePulls, ITokenSou
     public async Task A_provider_that_hangs_is_ended()
     {
         var call = Provider(script: "exec sleep 1000").ProvideAsync(PodOf("a"), ImageName.Parse(Image)!, default);
-        while (await Task.WhenAny(call, Task.Delay(20)) != call) _world.Time.Advance(60);
+        await Task.Delay(20);
+        while (!call.IsCompleted)
+        {
+            _world.Time.Advance(60);
+            await Task.Delay(20);
+        }
 
         Assert.EndsWith("context deadline exceeded", (await Assert.ThrowsAsync<ProviderException>(() => call)).Message,
             StringComparison.Ordinal);

@@ -107,7 +107,7 @@ internal static class YamlFlowScalars
             if (code is >= 0xD800 and < 0xDC00 && at.Current == '\\' && at[1] == 'u' && ReadCode(at) is var low and >= 0xDC00 and < 0xE000)
                 code = (uint)char.ConvertToUtf32((char)code, (char)low);
             if (!Rune.TryCreate(code, out var rune)) throw at.Fault("found invalid Unicode character escape code");
-            text.Append(rune.ToString());
+            text.Append(rune);
         }
     }
 
