@@ -23,6 +23,9 @@ jobs:
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
       - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - id: pages
         uses: actions/configure-pages@v6
       - run: ./mk docs --base "$BASE_PATH/" --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"

@@ -35,7 +35,10 @@ jobs:
       - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 11.0.x
-      - run: sudo --preserve-env=DOTNET_ROOT .ci/run
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
+      - run: sudo --preserve-env=DOTNET_ROOT env "PATH=$PATH" .ci/run
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { chromium, type Page } from 'playwright-core';
-import { encodeGif, type Shot } from './gif.js';
+import { encodeGif, type Shot } from './gif.ts';
 
 const frameTime = 500;
 const storeLeader = '[data-process^=store-][data-role^=leader]';

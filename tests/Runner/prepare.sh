@@ -4,9 +4,17 @@
 # Only the groups of `./mk test` are known to do without etcd.
 may_need_etcd() { grep -E '^\S+ \S+ Integration\b' "${results:?}/plan" | grep -qvF 'Part!=long'; }
 
+# Debian's Node.js is too old, so it is not installed for the user.
+require_node() {
+  command -v npm >/dev/null && [[ $(node --version) =~ ^v([0-9]+) ]] && ((BASH_REMATCH[1] >= 26)) && return
+  echo "error: the end-to-end tests need Node.js 26 or newer, and npm. If sudo hides yours, run: sudo env \"PATH=\$PATH\" ./mk test"
+  return 1
+}
+
 # Runs while the build has the processors. If the download for an image fails, its test tries again. That of Pepr has no network.
 fetch_programs() {
   local users
+  ! has_group EndToEnd || require_node || return 1
   mapfile -t users < <(planned_projects; ! has_lint || echo Lint; planned_groups; ! may_need_etcd || echo Etcd)
   tests/Runner/install "${programs:?}" "${users[@]}" || return 1
   ! has_group EndToEnd || tests/EndToEnd/Stock/containerd "$programs/cdi" || return 1
