@@ -11,7 +11,7 @@ unused_framework='^(Microsoft\.(AspNetCore\.(Mvc|Razor|Components|SignalR|Http\.
 unused_framework+='|System\.(Data|Transactions|Xml|Private\.(Xml|DataContractSerialization)|Linq\.Parallel|Net\.(Mail|HttpListener|WebClient)))'
 
 # The host takes no backups and has no images or container runtime, so it never loads the libraries for these.
-unused_libraries='^(AWSSDK|Tomlyn|ZstdSharp)\b'
+unused_libraries='^(AWSSDK|Tomlyn)\b'
 host_assemblies() { basename -a "$host_build"/*.dll | grep -vE "$unused_libraries"; }
 
 # The host uses only the kubelet's protocols for logs and exec. Machine code for the whole kubelet would add 2 MB to each host.
@@ -85,7 +85,7 @@ precompile_host() { # runtime, folder
     options=()
     [[ " $across " != *" ${assembly%.dll} "* ]] || options=(--opt-cross-module '*' --non-local-generics-module "${assembly%.dll}")
     quietly "$(cat "$work/packs.compiler")/tools/crossgen2" "$2/$assembly" -O --targetos "${system/#win/windows}" --targetarch "${1#*-}" \
-      -r "$2/*.dll" -r "$host_build/AWSSDK*.dll" -r "$host_build/Tomlyn.dll" -r "$host_build/ZstdSharp.dll" \
+      -r "$2/*.dll" -r "$host_build/AWSSDK*.dll" -r "$host_build/Tomlyn.dll" \
       -o "$work/$1/$assembly" "${options[@]}"
   done
   mv -f "$work/$1"/*.dll "$2"

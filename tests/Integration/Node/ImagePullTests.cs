@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.Fakes;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
@@ -230,8 +231,7 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     [Fact]
     public async Task An_index_with_zstd_layers_is_pulled_from_the_mirror_that_has_it()
     {
-        using var zstd = new ZstdSharp.Compressor();
-        _registry.Publish("app", [_base], compress: layer => zstd.Wrap(layer).ToArray());
+        _registry.Publish("app", [_base], compress: Zstd.Compress);
         var manifest = _registry.Routes.Keys.Single(path => path.Contains("manifests/sha256", StringComparison.Ordinal)).Split('/')[^1];
         var index = Encoding.UTF8.GetBytes($$$"""
             {"manifests": [

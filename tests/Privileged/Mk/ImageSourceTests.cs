@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.Text;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Images;
+using MiniKube.Fakes;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -43,8 +44,7 @@ public sealed class ImageSourceTests : IDisposable
         var (plain, packed) = (Saved("app:1"), $"{_folder}/packed");
         if (compression == "zstd")
         {
-            using var compressor = new ZstdSharp.Compressor();
-            File.WriteAllBytes(packed, compressor.Wrap(File.ReadAllBytes(plain)));
+            File.WriteAllBytes(packed, Zstd.Compress(File.ReadAllBytes(plain)));
         }
         else
         {

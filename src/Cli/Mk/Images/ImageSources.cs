@@ -52,7 +52,7 @@ internal sealed partial class ImageSources(Func<Stream> openInput) : IDisposable
                 _ => new PreparedArchive(file, contents.Names, alias is null ? null : ArchiveContents.FullName(alias)),
             };
         }
-        catch (Exception e) when (e is InvalidDataException or EndOfStreamException or ZstdSharp.ZstdException)
+        catch (Exception e) when (e is InvalidDataException or EndOfStreamException)
         {
             throw new CommandException($"{shown} is not an image archive of `docker save` or in the OCI format: {e.Message}");
         }
@@ -119,7 +119,7 @@ internal sealed partial class ImageSources(Func<Stream> openInput) : IDisposable
         return start switch
         {
             [0x1F, 0x8B, ..] => await CopyAsync(new GZipStream(stream, CompressionMode.Decompress), cancellationToken),
-            [0x28, 0xB5, 0x2F, 0xFD] => await CopyAsync(new ZstdSharp.DecompressionStream(stream), cancellationToken),
+            [0x28, 0xB5, 0x2F, 0xFD] => await CopyAsync(new ZstandardStream(stream, CompressionMode.Decompress), cancellationToken),
             [0xFD, (byte)'7', (byte)'z', (byte)'X'] => await UnpackAsync("xz", file, cancellationToken),
             [(byte)'B', (byte)'Z', (byte)'h', _] => await UnpackAsync("bzip2", file, cancellationToken),
             _ => file,

@@ -4,6 +4,7 @@ using System.IO.Compression;
 using System.Text;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Rehearsing;
+using MiniKube.Fakes;
 
 namespace MiniKube.Mk.Tests.Rehearsing;
 
@@ -54,7 +55,7 @@ public abstract class DumpSamples : IDisposable
         "gz" => Gzip(inner),
         "tar" => Tar(("./d/all", inner)),
         "zip" => Zip(inner),
-        "zst" => new ZstdSharp.Compressor().Wrap(inner).ToArray(),
+        "zst" => Zstd.Compress(inner),
         _ => Compress(format, inner),
     });
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.IO.Compression;
 using System.Runtime.ExceptionServices;
 using MiniKube.Machinery.Hosting.Files;
-using ZstdSharp;
 
 namespace MiniKube.Cli.Mk.Rehearsing.Reading;
 
@@ -29,17 +28,10 @@ internal static class Compression
             return;
         }
 
-        try
-        {
-            using Stream content = format == "gzip"
-                ? new GZipStream(new GzipInput(input), CompressionMode.Decompress)
-                : new DecompressionStream(input, leaveOpen: true);
-            read(content);
-        }
-        catch (ZstdException e)
-        {
-            throw new InvalidDataException(e.Message, e);
-        }
+        using Stream content = format == "gzip"
+            ? new GZipStream(new GzipInput(input), CompressionMode.Decompress)
+            : new ZstandardStream(input, CompressionMode.Decompress, leaveOpen: true);
+        read(content);
     }
 
     private static void RunProgram(string name, string format, Stream input, Action<Stream> read)

@@ -3,8 +3,6 @@ using System.IO.Compression;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
-using ZstdSharp;
-using ZstdSharp.Unsafe;
 
 namespace MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 
@@ -27,7 +25,7 @@ public static class LayerDownload
         patience.CancelAfter(ChunkTimeout);
         await using var body = new LayerBody(await response.Content.ReadAsStreamAsync(cancellationToken), layer.Size, turn);
         await using var archive = await DecompressAsync(body, patience.Token);
-        if (archive is DecompressionStream) check.Window = 1 << MaxWindowLog;
+        if (archive is ZstandardStream) check.Window = 1 << MaxWindowLog;
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = new byte[ChunkBytes];
         while (await archive.ReadAtLeastAsync(buffer, ChunkBytes, throwOnEndOfStream: false, patience.Token) is > 0 and var length)
@@ -56,8 +54,6 @@ public static class LayerDownload
         reader.AdvanceTo(start.Start);
         if (magic is [0x1f, 0x8b, ..]) return new GZipStream(reader.AsStream(), CompressionMode.Decompress);
         if (magic is not ([0x28, 0xb5, 0x2f, 0xfd] or [>= 0x50 and <= 0x5f, 0x2a, 0x4d, 0x18])) return reader.AsStream();
-        var zstd = new DecompressionStream(reader.AsStream(), leaveOpen: false);
-        zstd.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, MaxWindowLog);
-        return zstd;
+        return new ZstandardStream(reader.AsStream(), new ZstandardDecompressionOptions { MaxWindowLog2 = MaxWindowLog });
     }
 }
