@@ -11,6 +11,7 @@ public static partial class FolderCalls
 {
     private const int CloseOnExec = 0x80000;
     private const int NoWaiting = 0x800;
+    private const int SetStatusFlags = 4;
     private const int WriteOnly = 0x1;
     private const int Truncate = 0x200;
     private const int PathOnly = 0x200000;
@@ -34,7 +35,11 @@ public static partial class FolderCalls
     public static FileStream OpenWithoutWaiting(string path, FileAccess access)
     {
         var flags = NoWaiting | CloseOnExec | (access == FileAccess.Write ? WriteOnly | Truncate : 0);
-        return new FileStream(Opened(Open(CheckPath(path), flags)) ?? throw Failure("open", path), access, bufferSize: 0);
+        var file = Opened(Open(CheckPath(path), flags)) ?? throw Failure("open", path);
+
+        // Only opening must not wait. While a descriptor has that flag, .NET ignores the position of each read and write.
+        Check(SetControl(file, SetStatusFlags, 0), "fcntl", path);
+        return new FileStream(file, access, bufferSize: 0);
     }
 
     /// <summary>For each path that is passed to the kernel as text.</summary>
@@ -159,6 +164,9 @@ public static partial class FolderCalls
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int SetControl(SafeFileHandle file, int command, int flags);
 
     [LibraryImport("libc", EntryPoint = "openat", SetLastError = true)]
     private static partial int OpenAt(SafeFileHandle folder, byte[] name, int flags);
