@@ -19,6 +19,9 @@ public static class UsedUpInotify
         var thread = new Thread(() => failure = Record.Exception(() =>
         {
             DenyToThisThread(limit);
+
+            // The watchers of a process share one instance, and another test may have created it.
+            if (limit == InotifyLimit.Instances) DenyToThisThread(InotifyLimit.Watches);
             action();
         }));
         thread.Start();

@@ -4,25 +4,33 @@ namespace MiniKube.Machinery.Hosting.Loops;
 public static class FileWatching
 {
     /// <summary>Starts the watcher unless it is running. After a failure, it can be called again.</summary>
-    /// <remarks>.NET reports a missing watch only as an event, and then considers the watcher started. Throwing from that event aborts the
-    /// start. Stopping the watcher afterwards would leak its thread, which only the removal of a watch wakes.</remarks>
+    /// <remarks>.NET considers the watcher started even after a failure. It reports a missing watch only as an event.</remarks>
     /// <exception cref="IOException">The folder cannot be watched.</exception>
     public static void Start(FileSystemWatcher watcher)
     {
         var caller = Environment.CurrentManagedThreadId;
-        watcher.Error += Abort;
+        Exception? failure = null;
+        watcher.Error += Note;
         try
         {
             watcher.EnableRaisingEvents = true;
         }
+        catch (IOException e)
+        {
+            failure = e;
+        }
         finally
         {
-            watcher.Error -= Abort;
+            watcher.Error -= Note;
         }
 
-        void Abort(object sender, ErrorEventArgs e)
+        if (failure is null) return;
+        watcher.EnableRaisingEvents = false;
+        throw new IOException(failure.Message, failure);
+
+        void Note(object sender, ErrorEventArgs e)
         {
-            if (Environment.CurrentManagedThreadId == caller) throw new IOException(e.GetException().Message, e.GetException());
+            if (Environment.CurrentManagedThreadId == caller) failure = e.GetException();
         }
     }
 }

@@ -69,7 +69,9 @@ public sealed class PluginRegistrations(
         watcher.Created += (_, _) => _wake.Writer.TryWrite(true);
         watcher.Deleted += (_, _) => _wake.Writer.TryWrite(true);
         watcher.Renamed += (_, _) => _wake.Writer.TryWrite(true);
-        watcher.Error += (_, _) => { if (watcher.EnableRaisingEvents) _wake.Writer.TryWrite(true); }; // A failed start must wait.
+
+        // A failed start is an error too, but it must wait.
+        watcher.Error += (_, e) => { if (e.GetException() is InternalBufferOverflowException) _wake.Writer.TryWrite(true); };
         for (var retry = FirstRetry; ; retry = retry * 2 < LongestRetry ? retry * 2 : LongestRetry)
         {
             var isWatching = TryStart(watcher);
