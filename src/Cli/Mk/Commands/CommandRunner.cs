@@ -12,6 +12,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -43,7 +44,7 @@ public static class CommandRunner
         }
         catch (HttpRequestException e)
         {
-            return await FailAsync(failure, "Unable to connect to the server: " + (e.InnerException ?? e).Message);
+            return await FailAsync(failure, "Unable to connect to the server: " + ConnectionFailure.CauseOf(e).Message);
         }
         catch (OperationCanceledException)
         {

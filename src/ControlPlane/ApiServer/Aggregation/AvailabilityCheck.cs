@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
@@ -40,7 +41,7 @@ internal sealed class AvailabilityCheck(TimeProvider time)
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
             // Any exception: what one server sends must not prevent the others from being checked.
-            string reason = timeout.IsCancellationRequested ? "timed out" : (e.InnerException ?? e).Message;
+            string reason = timeout.IsCancellationRequested ? "timed out" : ConnectionFailure.CauseOf(e).Message;
             return api with
             {
                 Availability = Availability.No("FailedDiscoveryCheck", $"failing or missing response from {url}: {reason}"),

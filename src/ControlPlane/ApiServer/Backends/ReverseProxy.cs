@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Portability;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace MiniKube.ControlPlane.ApiServer.Backends;
@@ -76,7 +77,7 @@ internal static class ReverseProxy
             if (e is BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge })
                 return ApiErrors.RequestEntityTooLarge(e.Message);
         }
-        Exception? cause = fault?.InnerException ?? fault;
+        Exception? cause = fault is null ? null : ConnectionFailure.CauseOf(fault);
         return transformer.Unreachable(cause is OperationCanceledException or TimeoutException ? "i/o timeout" : cause?.Message);
     }
 

@@ -1,4 +1,5 @@
 using System.Security.Authentication;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Client.Rest;
 
@@ -20,7 +21,7 @@ internal static class ConnectionErrors
 
     /// <summary>The message, with that of the inner exception if the outer one only refers to it.</summary>
     public static string Describe(Exception error) =>
-        error is HttpRequestException { InnerException: { } inner } && error.Message.Contains("inner exception", StringComparison.Ordinal)
-            ? $"{error.Message.Replace(", see inner exception.", "", StringComparison.Ordinal)}: {inner.Message}"
+        error is HttpRequestException { InnerException: not null } && error.Message.Contains("inner exception", StringComparison.Ordinal)
+            ? $"{error.Message.Replace(", see inner exception.", "", StringComparison.Ordinal)}: {ConnectionFailure.CauseOf(error).Message}"
             : error.Message;
 }

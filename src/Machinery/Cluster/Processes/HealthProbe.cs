@@ -3,6 +3,7 @@ using System.Text;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
@@ -42,7 +43,7 @@ internal static class HealthProbe
         }
         catch (HttpRequestException e)
         {
-            return "no response: " + (e.InnerException ?? e).Message;
+            return "no response: " + ConnectionFailure.CauseOf(e).Message;
         }
         catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

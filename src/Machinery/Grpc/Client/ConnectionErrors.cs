@@ -23,7 +23,7 @@ internal sealed class ConnectionErrors(HttpMessageHandler inner) : DelegatingHan
         }
         catch (Exception e) when (e.InnerException is TimeoutException or AuthenticationException || IsShutdown(e) || HasNoConnection(e))
         {
-            throw Unavailable(e.InnerException ?? e);
+            throw Unavailable(e.InnerException is AuthenticationException ? e.GetBaseException() : e.InnerException ?? e);
         }
     }
 

@@ -8,6 +8,7 @@ using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Machinery.Portability;
 
 namespace MiniKube.ApiServer.Tests.Admission;
 
@@ -72,7 +73,8 @@ public sealed class WebhookTlsTests : IDisposable
         {
             var server = new ServerConnection(spec, null, _ => true) { Endpoints = [new DnsEndPoint("127.0.0.1", port)] };
             using var request = new HttpRequestMessage(HttpMethod.Get, server.Url);
-            return (await Assert.ThrowsAsync<HttpRequestException>(() => server.Invoker.SendAsync(request, default))).InnerException!;
+            var failure = await Assert.ThrowsAsync<HttpRequestException>(() => server.Invoker.SendAsync(request, default));
+            return ConnectionFailure.CauseOf(failure);
         }, Tls(issued));
         Assert.Matches(@"x509: certificate is valid for n0.example.com, .{400,512}\.\.\., not api.default.svc$", message);
     }

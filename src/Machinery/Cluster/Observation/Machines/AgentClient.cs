@@ -119,7 +119,8 @@ public sealed class AgentClient : IDisposable
         }
         catch (Exception e) when (e is SocketException or AuthenticationException or CryptographicException or KubeConfigException)
         {
-            throw new IOException(e is SocketException ? e.Message.ToLowerInvariant() : e.Message, e);
+            var cause = e is AuthenticationException ? e.GetBaseException() : e;
+            throw new IOException(e is SocketException ? e.Message.ToLowerInvariant() : cause.Message, e);
         }
     }
 }

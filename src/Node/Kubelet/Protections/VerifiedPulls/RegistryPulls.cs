@@ -5,6 +5,7 @@ using Grpc.Net.Client;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Limits;
+using MiniKube.Machinery.Portability;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Recovery;
 using MiniKube.Node.Kubelet.Runtime;
@@ -190,7 +191,8 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         OperationCanceledException => "the registry did not respond in time",
         HttpRequestException { StatusCode: HttpStatusCode.NotFound } => "not found: " + e.Message,
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-            $"the TLS handshake failed; a private CA or plain HTTP must be configured in {configFolder}: {e.InnerException?.Message}",
+            $"the TLS handshake failed; a private CA or plain HTTP must be configured in {configFolder}: "
+            + ConnectionFailure.CauseOf(e).Message,
         HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError } => "the DNS lookup failed: " + e.Message,
         // These messages quote the response, which may come from any server that the node can reach.
         JsonException => "a manifest, configuration or token is not valid JSON",
