@@ -93,7 +93,7 @@ internal sealed class StoryApi(StoryStore store, Func<string, string?> metrics, 
 
     private HttpResponseMessage Watch(RequestContext c, long since, Func<StoredObject, bool> matches)
     {
-        var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
+        var pipe = new Pipe(new PipeOptions(readerScheduler: new InOrder(), pauseWriterThreshold: 0));
         _watches.Add(pipe.Writer);
         store.Watch(c.Resource, since, (type, o) =>
         {
@@ -132,4 +132,11 @@ internal sealed class StoryApi(StoryStore store, Func<string, string?> metrics, 
     }
 
     private static ApiObject ScaleOf(RequestContext c, ApiObject o) => ApiObject.Of(ScaleView.Of(o, c.Resource.Scale));
+
+    /// <summary>Wakes the watchers in the order of the writes, as a network does. A pipe's own scheduler runs the newest first.</summary>
+    private sealed class InOrder : PipeScheduler
+    {
+        public override void Schedule(Action<object?> action, object? state) =>
+            System.Threading.ThreadPool.UnsafeQueueUserWorkItem(action, state, preferLocal: false);
+    }
 }
