@@ -18,7 +18,7 @@ public sealed class SystemAuthoritiesTests : IDisposable
     [Theory]
     [InlineData("right.crt", "fifo", "kind: Served")]
     [InlineData("", "right.crt", "kind: Served")]
-    [InlineData("wrong.crt", "right.crt", "Unable to connect to the server")]
+    [InlineData("wrong.crt", "right.crt", "Unable to connect to the server: The remote certificate")]
     public async Task They_are_used_only_if_no_authority_is_given(string given, string system, string expected)
     {
         using var right = CertificateAuthority.LoadOrCreate($"{_folder}/right.crt", $"{_folder}/right.key", "right");
