@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Gateway.Routing;
+using MiniKube.Machinery.Hosting;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace MiniKube.Addons.Gateway.Serving;
@@ -106,7 +107,8 @@ internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider tim
         var isHttp2 = backend.IsHttp2 || IsGrpc(http.Request);
         await using var upload = !isHttp2 && BackendClients.HasBody(http) ? _clients.UploadFor(http) : null;
         using var uploader = upload is null ? null : new HttpMessageInvoker(upload, disposeHandler: false);
-        var error = await yarp.SendAsync(http, url, uploader ?? _clients.For(http), isHttp2 ? Http2 : Http1, copier, cancellationToken);
+        using var client = ReasonPhraseFilter.Around(uploader ?? _clients.For(http));
+        var error = await yarp.SendAsync(http, url, client, isHttp2 ? Http2 : Http1, copier, cancellationToken);
 
         // A backend that has answered need not read the rest of the body.
         return copier.HasResponse && error is ForwarderError.RequestBodyDestination or ForwarderError.RequestBodyCanceled

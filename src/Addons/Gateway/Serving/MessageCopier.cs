@@ -39,8 +39,6 @@ internal sealed partial class MessageCopier(string target) : HttpTransformer
 
         HasResponse = true;
         CopyHeaders(proxyResponse, response);
-        var line = httpContext.Features.GetRequiredFeature<IHttpResponseFeature>();
-        if (line.ReasonPhrase.AsSpan().ContainsAnyExceptInRange(' ', '~')) line.ReasonPhrase = null;
         if (response.StatusCode == StatusCodes.Status205ResetContent) return false;
         if (isUpgrade || response.StatusCode == StatusCodes.Status204NoContent
             || (proxyResponse.RequestMessage?.Method == HttpMethod.Connect && proxyResponse.IsSuccessStatusCode)) return true;

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Portability;
 using Yarp.ReverseProxy.Forwarder;
 
@@ -61,7 +62,8 @@ internal static class ReverseProxy
         string target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
         if (target.AsSpan().ContainsAnyExceptInRange('!', '~') || target.Contains('#'))
             throw ApiErrors.BadRequest("spaces, \"#\", control and non-ASCII characters in the URL of a proxied request must be escaped");
-        ForwarderError error = await forwarder.SendAsync(http, backend, client, Config, transformer, cancellationToken);
+        using var filtered = ReasonPhraseFilter.Around(client);
+        ForwarderError error = await forwarder.SendAsync(http, backend, filtered, Config, transformer, cancellationToken);
         if (error == ForwarderError.None || http.Response.HasStarted)
             return;
         http.RequestAborted.ThrowIfCancellationRequested(); // the forwarder's status would be audited as a refusal
