@@ -11,7 +11,8 @@ unused_framework='^(Microsoft\.(AspNetCore\.(Mvc|Razor|Components|SignalR|Http\.
 unused_framework+='|System\.(Data|Transactions|Xml|Private\.(Xml|DataContractSerialization)|Linq\.Parallel|Net\.(Mail|HttpListener|WebClient)))'
 
 # The host takes no backups and has no images or container runtime, so it never loads the libraries for these.
-unused_libraries='^(AWSSDK|Tomlyn)\b'
+# Nothing loads System.Interactive, which comes with FASTER.
+unused_libraries='^(AWSSDK|Tomlyn|System\.Interactive)\b'
 host_assemblies() { basename -a "$host_build"/*.dll | grep -vE "$unused_libraries"; }
 
 # The host uses only the kubelet's protocols for logs and exec. Machine code for the whole kubelet would add 2 MB to each host.
