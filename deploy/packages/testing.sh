@@ -8,15 +8,16 @@ host_build=$root/artifacts/bin/Host/release
 
 # Large parts of .NET that ASP.NET Core and netstandard.dll refer to, for features that the host does not use.
 unused_framework='^(Microsoft\.(AspNetCore\.(Mvc|Razor|Components|SignalR|Http\.Connections|DataProtection|Server\.(IIS|HttpSys))|JSInterop|CSharp)'
-unused_framework+='|System\.(Data|Transactions|Xml|Private\.(Xml|DataContractSerialization)|Linq\.Parallel|Net\.(Mail|HttpListener|WebClient)))'
+unused_framework+='|System\.(Data|Transactions|Xml|Private\.(Xml|DataContractSerialization)|Linq\.Parallel|Net\.(Mail|HttpListener|WebClient))'
+unused_framework+='|System\.Security\.Cryptography\.(Pkcs|Xml))'
 
 # The host takes no backups and has no images or container runtime, so it never loads the libraries for these.
 # Nothing loads System.Interactive, which comes with FASTER.
 unused_libraries='^(AWSSDK|Tomlyn|System\.Interactive)\b'
 host_assemblies() { basename -a "$host_build"/*.dll | grep -vE "$unused_libraries"; }
 
-# The host uses only the kubelet's protocols for logs and exec. Machine code for the whole kubelet would add 2 MB to each host.
-precompiled_assemblies() { host_assemblies | grep -vxF mk-kubelet.dll; }
+# The host uses only a small part of these, such as the kubelet's protocols for logs and exec. Their machine code would add 3 MB to each host.
+precompiled_assemblies() { host_assemblies | grep -vxE '(mk-kubelet|MiniKube\.Machinery\.Cluster|Yarp\.ReverseProxy)\.dll'; }
 
 # Needs an installed ASP.NET Core runtime, and runs wherever there is one.
 stage_portable_host() { # folder
@@ -110,6 +111,7 @@ build_testing() {
     libraries_of "$host_build/$host.deps.json" | grep -viE "$unused_libraries" | add_notices "$tree/licenses"
   fi
   cp -r "$root/docs" "$library/Package/README.md" "$tree"
+  rm "$tree/docs/learn/killed-leader.gif" # only the repository's README shows it
   install -Dm644 -t "$tree/buildTransitive/net8.0" "$library/Package/MiniKube.Testing.targets"
   quietly dotnet pack "$library" --artifacts-path "$work/library" --output "$work" -nologo -v:quiet -nodeReuse:false \
     -p:Version="${version%.*}" -p:PackageVersion="$version" -p:PackageTree="$tree"
