@@ -1,4 +1,4 @@
-// Usage: tsx record.ts MK OUTPUT.gif
+// Usage: node record.ts MK OUTPUT.gif
 // Kills the store's leader in the console of a running cluster, starts it again, and records what the console shows.
 import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
