@@ -12,8 +12,8 @@ public sealed partial class ConsensusHost : IDiskReports
     {
         set
         {
+            if (_disk.Pace.IsFull && !value) _withoutRoom = [];
             _disk.Pace.IsFull = value;
-            if (!value) _withoutRoom = [];
         }
     }
 
@@ -21,7 +21,7 @@ public sealed partial class ConsensusHost : IDiskReports
 
     IReadOnlyCollection<ulong> IDiskReports.WithoutRoom => _withoutRoom;
 
-    bool IPeerReports.HasRoom => !_disk.Pace.IsFull && !_core.IsAside;
+    bool IPeerReports.HasRoom => !_disk.Pace.IsFull && !_core.IsStuck;
 
     private bool HasMajorityWithRoom => OtherVoters.Except(_withoutRoom).Count() > Members.Members.Count(m => !m.IsLearner) / 2;
 
@@ -45,6 +45,9 @@ public sealed partial class ConsensusHost : IDiskReports
 
         RaftStatus status = await DescribeAsync(cancellationToken);
         ulong successor = Successors.Best(status, MemberId, except: _withoutRoom);
+
+        // The core forgets who is active at each election timeout, but the members with room have just answered.
+        if (successor == 0) successor = OtherVoters.Except(_withoutRoom).FirstOrDefault();
         if (successor != 0) await TransferLeadershipAsync(successor, "its disk is full", cancellationToken);
     }
 

@@ -6,7 +6,7 @@ namespace MiniKube.ControlPlane.Store.Space;
 /// Reserves disk space with an otherwise unused file. It is released when the disk is full, because deletes, compaction, a snapshot and
 /// recovery need some space in order to free more.
 /// </summary>
-internal sealed class DiskReserve(string path, long bytes)
+internal sealed class DiskReserve(string path, long bytes) : IDiskReserve
 {
     /// <summary>On a small disk, at most this fraction is reserved.</summary>
     private const int LargestPart = 8;
@@ -15,7 +15,6 @@ internal sealed class DiskReserve(string path, long bytes)
 
     public bool IsHeld => File.Exists(path);
 
-    /// <summary>Whether space should be reserved, but is not.</summary>
     public bool IsMissing => bytes > 0 && !IsHeld;
 
     /// <summary>The reserve of a member, limited by the size of its disk.</summary>
@@ -25,7 +24,6 @@ internal sealed class DiskReserve(string path, long bytes)
         return new DiskReserve(Path.Combine(dataFolder, "member", "reserve"), Math.Min(wanted, total / LargestPart));
     }
 
-    /// <summary>Reserves the space; false if the disk does not have it.</summary>
     public bool TryHold()
     {
         if (!IsMissing) return true;
@@ -46,7 +44,6 @@ internal sealed class DiskReserve(string path, long bytes)
         }
     }
 
-    /// <summary>Releases the space; false if it was not reserved.</summary>
     public bool Release()
     {
         if (!IsHeld) return false;

@@ -11,7 +11,8 @@ namespace MiniKube.ControlPlane.Store.Space;
 /// Monitors the quota and the disk of one member, and warns at 70% and 95% of the quota. When the disk is full while a majority of the
 /// store has room, the member only gives up leadership. Otherwise it releases the reserve, raises the NOSPACE alarm for the whole cluster
 /// (which ends writes, but not reads, deletes and compaction), and frees garbage among the values and, as soon as there is room for a
-/// snapshot, the log before it. When there is space again, it restores the reserve and, if configured, clears its alarm.
+/// snapshot, the log before it. When there is space again, it restores the reserve. If configured, a member clears its own alarm when it
+/// has room, and the leader clears the alarms of all others when a majority has room.
 /// </summary>
 internal sealed class SpaceGuard
 {
@@ -20,7 +21,7 @@ internal sealed class SpaceGuard
     private readonly IConsensus _consensus;
     private readonly StoreStateMachine _state;
     private readonly Func<SpaceReading> _read;
-    private readonly DiskReserve _reserve;
+    private readonly IDiskReserve _reserve;
     private readonly bool _autoDisarm;
     private readonly ILogger _log;
     private volatile SpaceState _current = SpaceState.Ample;
@@ -31,7 +32,7 @@ internal sealed class SpaceGuard
     /// <param name="read">Measures the space; must be fast.</param>
     /// <param name="autoDisarm">Clear the alarm when there is space again, without waiting for the operator.</param>
     public SpaceGuard(
-        IConsensus consensus, StoreStateMachine state, Func<SpaceReading> read, DiskReserve reserve, bool autoDisarm,
+        IConsensus consensus, StoreStateMachine state, Func<SpaceReading> read, IDiskReserve reserve, bool autoDisarm,
         MetricRegistry metrics, ILogger log)
     {
         (_consensus, _state, _read, _reserve, _autoDisarm, _log) = (consensus, state, read, reserve, autoDisarm, log);
@@ -96,26 +97,31 @@ internal sealed class SpaceGuard
         if (reading.DiskShortage is { } shortage) await HandleShortageAsync(shortage, wasRaised, cancellationToken);
         else if (reading.DiskFree >= (reading.LowWater * 2) + _reserve.Bytes && _reserve.IsMissing && _reserve.TryHold())
             SpaceLog.ReserveHeld(_log, _reserve.Bytes);
-        if (_autoDisarm && _consensus.Leader.IsLeader && await FindNeedlessAlarmAsync(reading, cancellationToken) is { } other)
-            await AlarmAsync(other, AlarmRequest.Types.AlarmAction.Deactivate, cancellationToken);
-        if (!OwnAlarm()) return;
-        if (!reading.IsDiskSettled || _reserve.IsMissing)
+        if (OwnAlarm() && (!reading.IsDiskSettled || _reserve.IsMissing))
         {
             FreeValues();
             Shrink(reading, cancellationToken);
         }
-        else if (_autoDisarm && reading.IsSettled)
-        {
-            await ClearAsync(cancellationToken);
-        }
+
+        if (!_autoDisarm) return;
+        if (OwnAlarm() && HasRoom(reading) && reading.IsQuotaSettled) await ClearAsync(cancellationToken);
+        if (!_consensus.Leader.IsLeader) return;
+        foreach (var member in await FindNeedlessAlarmsAsync(reading, cancellationToken))
+            await AlarmAsync(member, AlarmRequest.Types.AlarmAction.Deactivate, cancellationToken);
     }
+
+    /// <summary>
+    /// A member that has raised the alarm has room only when it holds its reserve again, because releasing the reserve does not fix a full
+    /// disk. It tells the others the same, so each alarm is cleared either by its member or by the leader.
+    /// </summary>
+    private bool HasRoom(SpaceReading reading) => reading.DiskShortage is null && !(OwnAlarm() && _reserve.IsMissing);
 
     private void Note(SpaceReading reading)
     {
         var before = _current;
         var note = reading.DiskShortage ?? (reading.Level == SpaceLevel.Ample ? null : $"{reading.Ratio * 100:0}% of the quota is used");
         _current = new SpaceState(reading.Level, reading.DiskShortage, note);
-        if ((before.DiskShortage is null) != (reading.DiskShortage is null)) Disks?.IsDiskFull = reading.DiskShortage is not null;
+        Disks?.IsDiskFull = !HasRoom(reading);
         if (before.DiskShortage is null && reading.DiskShortage is { } shortage) SpaceLog.DiskFull(_log, shortage);
         if (reading.Level > before.Level) SpaceLog.Filling(_log, reading.Ratio * 100, reading.Used, reading.Quota);
         else if (reading.Level < before.Level) SpaceLog.Emptying(_log, reading.Ratio * 100, reading.Used, reading.Quota);
@@ -133,6 +139,7 @@ internal sealed class SpaceGuard
 
     private async Task HandleShortageAsync(string shortage, bool wasRaised, CancellationToken cancellationToken)
     {
+        if (_consensus.Leader.IsLearner) return; // no majority needs it
         if (Disks is { } disks)
         {
             await disks.AskOthersAsync(cancellationToken);
@@ -187,19 +194,19 @@ internal sealed class SpaceGuard
         await _consensus.ProposeAsync(StoreCommand.Encode(request, Caller.Store), cancellationToken);
     }
 
-    /// <summary>Finds another member whose alarm can end although that member cannot end it: it was removed, or it is full or down while
-    /// a majority has room again. The others raise their own alarms if they are short of space.</summary>
-    private async Task<ulong?> FindNeedlessAlarmAsync(SpaceReading reading, CancellationToken cancellationToken)
+    /// <summary>Finds the members whose alarms can end although those members cannot end them: they do not vote, or they are full or down
+    /// while a majority has room. The others raise their own alarms if they are short of space.</summary>
+    private async Task<IEnumerable<ulong>> FindNeedlessAlarmsAsync(SpaceReading reading, CancellationToken cancellationToken)
     {
         var raisers = _state.Alarms.All.Where(a => a.Alarm == AlarmType.Nospace).Select(a => a.MemberID).ToList();
-        var removed = raisers.FindAll(id => _consensus.Members.Find(id) is null);
-        if (removed.Count > 0) return removed[0];
-        if (raisers.Count == 0 || !reading.IsSettled || Disks is not { } disks) return null;
+        var withoutVote = raisers.FindAll(id => _consensus.Members.Find(id) is not { IsLearner: false });
+        if (raisers.Count == withoutVote.Count || !reading.IsQuotaSettled || Disks is not { } disks) return withoutVote;
 
         await disks.AskOthersAsync(cancellationToken);
+        ulong[] withoutRoom = HasRoom(reading) ? [.. disks.WithoutRoom] : [.. disks.WithoutRoom, _consensus.MemberId];
         var voters = _consensus.Members.Members.Count(member => !member.IsLearner);
-        var hasMajority = voters - disks.WithoutRoom.Count > voters / 2;
-        return hasMajority ? raisers.Intersect(disks.WithoutRoom).Cast<ulong?>().FirstOrDefault() : null;
+        var hasMajority = voters - withoutRoom.Length > voters / 2;
+        return hasMajority ? withoutVote.Concat(raisers.Intersect(withoutRoom)) : withoutVote;
     }
 
     private bool OwnAlarm() => _state.Alarms.All.Any(a => a.MemberID == _consensus.MemberId && a.Alarm == AlarmType.Nospace);

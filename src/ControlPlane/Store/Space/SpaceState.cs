@@ -34,11 +34,11 @@ internal sealed record SpaceReading(long Used, long Quota, long DiskFree, long L
         LogShortage ?? (
             DiskFree < LowWater ? $"only {DiskFree} bytes are free on the disk, {LowWater} are reserved for emergencies" : null);
 
-    /// <summary>There is enough disk space to clear the alarm, with a margin to the point at which it is raised.</summary>
+    /// <summary>The disk has a margin to the point at which it counts as full.</summary>
     public bool IsDiskSettled => LogShortage is null && DiskFree >= LowWater * 2;
 
-    /// <summary>Like <see cref="IsDiskSettled"/>, and the quota has a margin too.</summary>
-    public bool IsSettled => IsDiskSettled && Ratio < SettledAt;
+    /// <summary>The quota has enough of a margin to clear the alarm.</summary>
+    public bool IsQuotaSettled => Ratio < SettledAt;
 }
 
 /// <summary>The space of a member, for its services and its operators.</summary>

@@ -119,6 +119,25 @@ public sealed class SpaceGuardTests : IDisposable
         Assert.False(_state.Alarms.IsRaised(AlarmType.Nospace));
     }
 
+    [Fact]
+    public async Task The_quota_alarm_is_cleared_on_a_disk_with_little_room()
+    {
+        var guard = Guard(autoDisarm: true);
+        await guard.CheckAsync(default);
+        var alarm = new AlarmRequest
+        {
+            Action = AlarmRequest.Types.AlarmAction.Activate,
+            MemberID = _consensus.MemberId,
+            Alarm = AlarmType.Nospace,
+        };
+        await _consensus.ProposeAsync(StoreCommand.Encode(alarm), default);
+        _reading = _reading with { DiskFree = Water + 1 };
+
+        await guard.CheckAsync(default);
+
+        Assert.Empty(_state.Alarms.All);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
