@@ -103,9 +103,9 @@ public sealed partial class RaftNode
                 BecomeFollower(Term, 0);
                 return;
             }
-
-            _transferTarget = 0;
         }
+
+        if (_now >= _transferEnd) _transferTarget = 0;
 
         if (_heartbeatElapsed < _config.HeartbeatTicks) return;
         _heartbeatElapsed = 0;

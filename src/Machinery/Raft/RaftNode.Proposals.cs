@@ -7,6 +7,9 @@ public sealed partial class RaftNode
     private long _uncommittedBytes;
     private ulong _transferTarget;
 
+    /// <summary>The tick at which the attempt to hand over leadership ends.</summary>
+    private ulong _transferEnd;
+
     /// <summary>
     /// Number of messages with proposals since the leader was heard from or a tick passed. Above a limit, further proposals wait and are
     /// sent together.
@@ -38,6 +41,7 @@ public sealed partial class RaftNode
         if (target == Id || target == _transferTarget || !_tracker.IsVoter(target)) return;
         if (_tracker.Find(target) is not { } progress) return;
         _transferTarget = target;
+        _transferEnd = _now + (ulong)(_config.ElectionTicks + ExtraTransferTicks);
         _electionElapsed = 0;
         if (progress.Match == _log.LastIndex) SendTimeoutNow(target);
         else TrySendAppend(progress, sendEmpty: true);

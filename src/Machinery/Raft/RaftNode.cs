@@ -71,6 +71,9 @@ public sealed partial class RaftNode
     /// </summary>
     public int ExtraElectionTicks { get; set; }
 
+    /// <summary>How many ticks longer than the election timeout a leader waits for its successor to catch up.</summary>
+    public int ExtraTransferTicks { get; set; }
+
     /// <summary>
     /// How many waiting entries justify an additional round while another one is under way. Fewer have to wait. Every round costs all
     /// members a sync and messages, however small it is, so the host increases this while rounds are short.

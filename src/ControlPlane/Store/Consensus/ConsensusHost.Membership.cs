@@ -46,7 +46,7 @@ public sealed partial class ConsensusHost
             if (now.HasLeader && now.LeaderId != MemberId) seen.TrySetResult();
         }
 
-        using var late = new CancellationTokenSource(_options.TickInterval * (_options.ElectionTicks * 2), _options.Time);
+        using var late = new CancellationTokenSource((_options.TickInterval * (_options.ElectionTicks * 2)) + _core.ExtraTime, _options.Time);
         using CancellationTokenRegistration tooLate = late.Token.Register(
             () => seen.TrySetException(new ConsensusException(ConsensusFailure.TransferFailed, "leadership was not taken over in time")));
         using CancellationTokenRegistration givenUp = cancellationToken.Register(() => seen.TrySetCanceled(cancellationToken));
@@ -74,7 +74,7 @@ public sealed partial class ConsensusHost
     private async Task<MemberList> PromoteThroughLeaderAsync(MemberChange change, CancellationToken cancellationToken)
     {
         if (!Leader.HasLeader) throw Failures.NoLeader();
-        using var timeout = new CancellationTokenSource(_options.RequestTimeout, _options.Time);
+        using var timeout = new CancellationTokenSource(_options.RequestTimeout + _core.ExtraTime, _options.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await _peers.ForwardAsync(Leader.LeaderId, change, either.Token);
         await ReadIndexAsync(cancellationToken);

@@ -54,7 +54,7 @@ public sealed record ConsensusOptions
     /// <summary>Proposals in flight on this member.</summary>
     public int MaxPendingProposals { get; init; } = 10_000;
 
-    /// <summary>How long a request may take before it fails. Its outcome is then unknown.</summary>
+    /// <summary>How long a request may take before it fails, unless disks are slow. Its outcome is then unknown.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a request waits for a leader to be elected before it fails.</summary>

@@ -3,16 +3,10 @@ using MiniKube.Machinery.Raft;
 
 namespace MiniKube.ControlPlane.Store.Consensus;
 
-/// <summary>
-/// A slow disk delays its own member, not the cluster: the member stands for election later, and hands leadership over when its disk
-/// stalls.
-/// </summary>
+/// <summary>A slow disk delays its own member, not the cluster: a leader whose disk stalls hands leadership over.</summary>
 internal sealed partial class CoreLoop
 {
-    /// <summary>How many additional election timeouts a member with a slow disk waits at most.</summary>
-    private const int MaxExtraElectionTimeouts = 5;
-
-    /// <summary>Election timeouts between two handovers because of the disk: if all disks stall, leadership need not move around.</summary>
+    /// <summary>Election timeouts between two handovers because of the disk.</summary>
     private const int HandOverInterval = 10;
 
     private int _ticksToNextHandOver;
@@ -23,11 +17,9 @@ internal sealed partial class CoreLoop
 
     private void CheckDiskPace(int ticks)
     {
-        DiskPace pace = _disk.Pace;
-        _core.ExtraElectionTicks = pace.ExtraElectionTicks(_options.TickInterval, _options.ElectionTicks * MaxExtraElectionTimeouts);
         _ticksToNextHandOver = Math.Max(0, _ticksToNextHandOver - ticks);
-        TimeSpan stall = pace.Stall;
-        if (_core.Role != RaftRole.Leader || _ticksToNextHandOver > 0 || stall < _options.TickInterval * _options.ElectionTicks) return;
+        TimeSpan stall = _disk.Pace.Stall;
+        if (_core.Role != RaftRole.Leader || _ticksToNextHandOver > 0 || !IsDiskBehindOthers(electionTimeouts: 1)) return;
         ulong successor = Successors.Best(_core.Status(), _options.Self.Id, except: []);
         if (successor == 0) return;
         _ticksToNextHandOver = _options.ElectionTicks * HandOverInterval;
@@ -43,7 +35,7 @@ internal sealed partial class CoreLoop
 
     private void HandOver(ulong target, string reason)
     {
-        (_handOverReason, _handOverTicksLeft) = (reason, _options.ElectionTicks * 2);
+        (_handOverReason, _handOverTicksLeft) = (reason, (_options.ElectionTicks * 2) + _core.ExtraTransferTicks);
         _core.TransferLeadership(target);
     }
 }

@@ -18,15 +18,16 @@ internal sealed partial class CoreLoop
         if (ticks == 0) return;
         if (ticks > 1 && _core.Role == RaftRole.Leader) LateHeartbeats++;
         CheckHandOver(ticks);
+        ExtendTimeouts(ticks);
         CheckDiskPace(ticks);
-        CheckAside();
+        CheckAside(ticks);
         _core.MinEntriesForFurtherRound = _pace.MinEntriesForFurtherRound;
         for (int i = 0; i < ticks && !_isDeaf; i++) _core.Tick();
         if (_options.CampaignsFirst) SkipFirstElectionTimeout();
         _snapshotRequestTicks = Math.Max(0, _snapshotRequestTicks - ticks);
         ulong leader = _leadership.Now.LeaderId;
-        _pending.Expire(leader);
-        _reads.Expire(leader != 0);
+        _pending.Expire(leader, leader != 0 ? ExtraTime : TimeSpan.Zero);
+        _reads.Expire(leader != 0, ExtraTime);
         FailLeaderless();
     }
 

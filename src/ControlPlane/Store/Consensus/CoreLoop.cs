@@ -25,6 +25,7 @@ internal sealed partial class CoreLoop : ITurnLoop
     private readonly TickClock _clock;
     private readonly PayloadOffloader _offloader;
     private readonly RoundPace _pace;
+    private readonly CommitPace _commits;
     private readonly ulong _firstTerm;
 
     /// <summary>Given to the disk writer and not yet known to be durable, oldest first.</summary>
@@ -47,7 +48,7 @@ internal sealed partial class CoreLoop : ITurnLoop
         Leadership leadership, PendingProposals pending, ReadBarriers reads, ConsensusOptions options)
     {
         _core = core;
-        _firstTerm = core.Term;
+        _firstTerm = _lastTermWithLeader = core.Term;
         _stored = core.LastIndex;
         _inbox = inbox;
         _disk = disk;
@@ -59,6 +60,7 @@ internal sealed partial class CoreLoop : ITurnLoop
         _options = options;
         _offloader = new PayloadOffloader(core, options.EntriesInMemory);
         _pace = new RoundPace(options.Time);
+        _commits = new CommitPace(options.Time);
         _clock = new TickClock(options.Time, options.TickInterval);
     }
 
@@ -111,6 +113,7 @@ internal sealed partial class CoreLoop : ITurnLoop
             foreach (ReadState read in ready.ReadStates) _reads.Confirmed(read.Context, read.Index);
             if (ready.HardState is { } state) _unwritten = state;
             if (ready.Role == RaftRole.Leader && !ready.Entries.IsEmpty) _pace.Opened(ready.Entries.Span[^1].Index);
+            if (!ready.Entries.IsEmpty && ready.Entries.Span[^1].Index > _core.Committed) _commits.Received(ready.Entries.Span[^1].Index);
             Store(ready);
             if (ready.Committed.Length > 0) _applier.Enqueue(new ApplyWork.Apply(ready.Committed, ready.Configuration));
             if (ready.SnapshotWanted) RequestSnapshot();
@@ -120,6 +123,7 @@ internal sealed partial class CoreLoop : ITurnLoop
         _peers.Flush();
         Committed = _core.Committed;
         _pace.Committed(Committed);
+        _commits.Committed(Committed);
     }
 
     /// <summary>A follower needs a snapshot. One request at a time, repeated after a while in case it came to nothing.</summary>
@@ -133,7 +137,9 @@ internal sealed partial class CoreLoop : ITurnLoop
     /// <summary>A new commit index alone is written along with the next entries.</summary>
     private void Store(Ready ready)
     {
-        if (!ready.MustSync && ready.Entries.IsEmpty && ready.MessagesAfterPersist.Count == 0) return;
+        // During a long sync, each heartbeat causes another acknowledgement. They are dropped before they keep the member from answering.
+        bool isCrowded = _underWay.Count >= MaxReadysUnderWay / 2;
+        if (!ready.MustSync && ready.Entries.IsEmpty && (ready.MessagesAfterPersist.Count == 0 || isCrowded)) return;
         if (ready.Snapshot is not null) _installing = ready;
         var work = new DiskWork.Store(ready, _unwritten);
         _underWay.Enqueue(work);
@@ -148,6 +154,7 @@ internal sealed partial class CoreLoop : ITurnLoop
         if (IsAside && !isLeader) return;
         if (known.LeaderId == ready.Leader && known.Term == ready.Term && known.IsLeader == isLeader) return;
         _pace.Forget();
+        _commits.Forget();
         _leadership.Change(ready.Leader, ready.Term, isLeader, _core.Cause, _handOverReason);
         if (ready.Leader == 0) return;
         _handOverReason = null;

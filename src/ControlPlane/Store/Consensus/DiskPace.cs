@@ -16,14 +16,17 @@ internal sealed class DiskPace(TimeProvider time)
 
     private long _since;
     private double _average;
+    private double _last;
     private volatile bool _isFull;
 
-    /// <summary>Whether the disk is about to refuse writes. Such a member stands for election as late as one with the slowest disk.
-    /// </summary>
+    /// <summary>Whether the disk is about to refuse writes. Such a member stands for election late.</summary>
     public bool IsFull { get => _isFull; set => _isFull = value; }
 
     /// <summary>How long a write with its sync takes, averaged over about ten.</summary>
     public TimeSpan Average => TimeSpan.FromSeconds(Volatile.Read(ref _average));
+
+    /// <summary>How long the last write took.</summary>
+    public TimeSpan Last => TimeSpan.FromSeconds(Volatile.Read(ref _last));
 
     /// <summary>How long the current write has been taking; zero if there is none.</summary>
     public TimeSpan Stall => Volatile.Read(ref _since) is var since and not 0 ? time.GetElapsedTime(since) : TimeSpan.Zero;
@@ -37,6 +40,7 @@ internal sealed class DiskPace(TimeProvider time)
     {
         if (_since == 0) return;
         double took = time.GetElapsedTime(_since).TotalSeconds;
+        Volatile.Write(ref _last, took);
         Volatile.Write(ref _since, 0);
         Volatile.Write(ref _average, _average + ((took - _average) * Newest));
     }
@@ -44,8 +48,8 @@ internal sealed class DiskPace(TimeProvider time)
     /// <summary>Ticks by which an election should wait for this disk; 0 if the disk keeps up with the heartbeats.</summary>
     public int ExtraElectionTicks(TimeSpan tick, int atMost)
     {
-        if (_isFull) return atMost;
-        TimeSpan slow = Average > Stall ? Average : Stall;
+        double slowest = Math.Max(Stall.TotalSeconds, Math.Max(Last.TotalSeconds, Average.TotalSeconds));
+        var slow = TimeSpan.FromSeconds(slowest);
         return slow < tick / 2 ? 0 : (int)Math.Min(atMost, Math.Ceiling(slow / tick * WritesPerElection));
     }
 }

@@ -123,7 +123,8 @@ internal sealed class PendingProposals(TimeProvider time, Random random, int lim
     }
 
     /// <summary>Fails what has waited too long.</summary>
-    public void Expire(ulong leader)
+    /// <param name="extraTime">What slow disks add to the timeout.</param>
+    public void Expire(ulong leader, TimeSpan extraTime)
     {
         while (true)
         {
@@ -132,7 +133,7 @@ internal sealed class PendingProposals(TimeProvider time, Random random, int lim
             {
                 if (!_byAge.TryPeek(out oldest)) return;
                 bool waiting = _byNumber.ContainsKey(oldest.Number);
-                if (waiting && time.GetElapsedTime(oldest.StartedAt) < timeout) return;
+                if (waiting && time.GetElapsedTime(oldest.StartedAt) < timeout + extraTime) return;
                 _byAge.Dequeue();
                 if (!waiting) continue;
             }

@@ -43,6 +43,7 @@ internal sealed class ReadBarriers(TimeProvider time, Random random, TimeSpan ti
             {
                 (_requested, _waiting) = (_waiting, null);
                 if (_requested is null) return 0;
+                _requested.FirstNumber = _number + 1;
             }
             else
             {
@@ -73,7 +74,8 @@ internal sealed class ReadBarriers(TimeProvider time, Random random, TimeSpan ti
         Batch batch;
         lock (_lock)
         {
-            if (_requested is null || _requested.Number != number) return;
+            // Repeating a round does not abandon it: a late answer to any of its numbers proves it.
+            if (_requested is null || number < _requested.FirstNumber || number > _requested.Number) return;
             batch = _requested;
             _requested = null;
             if (_applied < index)
@@ -105,13 +107,15 @@ internal sealed class ReadBarriers(TimeProvider time, Random random, TimeSpan ti
     }
 
     /// <summary>Fails what has waited too long.</summary>
-    public void Expire(bool hasLeader)
+    /// <param name="extraTime">What slow disks add to the timeout: a new leader confirms no read before its first commit.</param>
+    public void Expire(bool hasLeader, TimeSpan extraTime)
     {
+        TimeSpan limit = hasLeader ? timeout + extraTime : leaderTimeout;
         Batch? late = null;
         lock (_lock)
         {
-            if (IsLate(_waiting, hasLeader)) (late, _waiting) = (_waiting, null);
-            else if (IsLate(_requested, hasLeader)) (late, _requested) = (_requested, null);
+            if (IsLate(_waiting, limit)) (late, _waiting) = (_waiting, null);
+            else if (IsLate(_requested, limit)) (late, _requested) = (_requested, null);
             if (late is not null) FailedRounds++;
         }
 
@@ -135,8 +139,7 @@ internal sealed class ReadBarriers(TimeProvider time, Random random, TimeSpan ti
         foreach (Batch batch in all) batch.Fail(Failures.Stopped());
     }
 
-    private bool IsLate(Batch? batch, bool hasLeader) =>
-        batch is not null && time.GetElapsedTime(batch.StartedAt) > (hasLeader ? timeout : leaderTimeout);
+    private bool IsLate(Batch? batch, TimeSpan limit) => batch is not null && time.GetElapsedTime(batch.StartedAt) > limit;
 
     private sealed class Batch(long startedAt)
     {
@@ -146,6 +149,8 @@ internal sealed class ReadBarriers(TimeProvider time, Random random, TimeSpan ti
         public long StartedAt { get; private set; } = startedAt;
 
         public long RequestedAt { get; set; }
+
+        public ulong FirstNumber { get; set; }
 
         public ulong Number { get; set; }
 

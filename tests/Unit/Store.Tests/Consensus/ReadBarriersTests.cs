@@ -20,4 +20,23 @@ public sealed class ReadBarriersTests
 
         Assert.All(waiting, read => Assert.True(read.IsCompletedSuccessfully));
     }
+
+    [Fact]
+    public void A_late_answer_to_a_repeated_round_proves_it_but_not_the_next_one()
+    {
+        var time = new Microsoft.Extensions.Time.Testing.FakeTimeProvider();
+        var reads = new ReadBarriers(time, new Random(1), TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(3));
+        Task read = reads.Join(out _);
+        ulong first = reads.NextRound();
+        time.Advance(TimeSpan.FromSeconds(1));
+        ulong repeated = reads.NextRound();
+
+        reads.Confirmed(first, index: 0);
+        Task next = reads.Join(out _);
+        reads.NextRound();
+        reads.Confirmed(repeated, index: 0);
+
+        Assert.True(read.IsCompletedSuccessfully);
+        Assert.False(next.IsCompleted);
+    }
 }
