@@ -83,6 +83,14 @@ public sealed record StoreSettings
     /// <summary>After the other faults, the disks of a minority have this sickness for a long time, and nobody else may suffer.</summary>
     public Disks.DiskSickness LongSickness { get; init; }
 
+    /// <summary>How often a majority is disturbed beside a sick minority, and must then write again.</summary>
+    public int Outages { get; init; }
+
+    /// <summary>After the other faults, the disks of all members, or of all but one, are slow for a long time.</summary>
+    public bool HasSlowMajority { get; init; }
+
+    public int SlowSyncMillis { get; init; } = 2500;
+
     public bool BitFlips { get; init; }
 
     public bool MembershipChanges { get; init; }
@@ -167,6 +175,22 @@ public sealed record StoreSettings
         MaxDiskMillis = 2,
         MembershipChanges = false,
         Quota = 0,
+    };
+
+    public static StoreSettings ForOutages(int seed) => ForSickness(Disks.DiskSickness.None, seed) with
+    {
+        Outages = 3,
+        AlarmDisarmsItself = true,
+        ThinkMillis = 400,
+    };
+
+    public static StoreSettings ForSlowDisks(int syncMillis, int seed) => ForSickness(Disks.DiskSickness.None, seed) with
+    {
+        HasSlowMajority = true,
+        SlowSyncMillis = syncMillis,
+        Founders = seed % 5 == 4 ? 1 : 3,
+        CalmSeconds = 9 + (syncMillis / 1000),
+        ThinkMillis = 1000,
     };
 
     /// <summary>The settings for a seed.</summary>

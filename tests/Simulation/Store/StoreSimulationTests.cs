@@ -21,10 +21,31 @@ public sealed class StoreSimulationTests
     [InlineData(Disks.DiskSickness.ReadOnly)]
     [InlineData(Disks.DiskSickness.IoErrors)]
     [InlineData(Disks.DiskSickness.Hangs)]
+    [InlineData(Disks.DiskSickness.NearlyFull)]
+    [InlineData(Disks.DiskSickness.Slow)]
     public void A_minority_with_sick_disks_holds_nobody_back(Disks.DiskSickness sickness)
     {
         (int first, int count) = Budget.Seeds(quick: 4, total: 50);
         foreach (int seed in Enumerable.Range(first, count)) StoreWorld.Run(StoreSettings.ForSickness(sickness, seed));
+    }
+
+    [Fact]
+    [Trait("Budget", "Seeds")]
+    public void Writes_resume_whenever_a_majority_is_well()
+    {
+        (int first, int count) = Budget.Seeds(quick: 10, total: 200);
+        foreach (int seed in Enumerable.Range(first, count)) StoreWorld.Run(StoreSettings.ForOutages(seed));
+    }
+
+    [Theory]
+    [Trait("Budget", "Seeds")]
+    [InlineData(1200)]
+    [InlineData(2500)]
+    [InlineData(8000)]
+    public void No_write_fails_because_the_disks_are_slow(int syncMillis)
+    {
+        (int first, int count) = Budget.Seeds(quick: 2, total: 20);
+        foreach (int seed in Enumerable.Range(first, count)) StoreWorld.Run(StoreSettings.ForSlowDisks(syncMillis, seed));
     }
 
     [Fact]

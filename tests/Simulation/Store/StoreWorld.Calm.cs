@@ -24,6 +24,7 @@ internal sealed partial class StoreWorld
             member.Machine.CutPowerIn(0);
             member.Machine.Become(Disks.DiskSickness.None);
             if (member.Process is { } process) process.PausedUntil = 0;
+            member.IsKeptDown = false;
             member.Start();
         }
     }

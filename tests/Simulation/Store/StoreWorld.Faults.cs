@@ -25,7 +25,7 @@ internal sealed partial class StoreWorld
             case 7 when Settings.Partitions: CutOneWay(victim, all); break;
             case 10 when Settings.FullDisks: Sicken(victim, DiskSickness.Full); break;
             case 10 when Settings.BitFlips: Damage(victim); break;
-            case 9 or 10 when Settings.SickDisks: Sicken(victim, (DiskSickness)Random.Next(1, 5)); break;
+            case 9 or 10 when Settings.SickDisks: Sicken(victim, AnySickness()); break;
             case 8 or 9: Network.Cuts.Clear(); break;
             case 11: victim.Clock?.Jump = TimeSpan.FromSeconds(Random.Next(-100_000, 100_000)); break;
             default: break;

@@ -158,6 +158,8 @@ internal sealed partial class StoreWorld
         if (Settings.FaultEvery > 0) Queue.After(Random.NextInt64(Settings.FaultEvery * 1000L), Misbehave);
         RunFor(Settings.ChaosSeconds * Second);
         if (Settings.LongSickness != Disks.DiskSickness.None) CheckSickMinority();
+        if (Settings.Outages > 0) CheckOutages();
+        if (Settings.HasSlowMajority) CheckSlowMajority();
         Heal();
         RunFor(Settings.CalmSeconds * Second);
         CheckRecovered();

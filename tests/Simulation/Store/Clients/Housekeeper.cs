@@ -15,7 +15,7 @@ internal sealed class Housekeeper(StoreWorld world, string? user) : Client(world
         IReadOnlyList<AlarmMember> alarms = World.Ledger.Model.Alarms;
         if (alarms.Count == 0) Rest(500_000);
         else if (World.Ledger.Model.CompactRevision < World.Floor) Compact();
-        else if (World.Settings.AlarmDisarmsItself || World.Members.Any(m => m.Machine.IsFull)) Rest(300_000);
+        else if (World.Settings.AlarmDisarmsItself || World.Members.Any(m => m.Machine.FreeBytes < Disks.Machine.DiskBytes)) Rest(300_000);
         else Disarm(alarms[0]);
     }
 

@@ -18,6 +18,12 @@ public enum DiskSickness
 
     /// <summary>No sync of the log returns.</summary>
     Hangs,
+
+    /// <summary>The log has room, but less is free than the member wants. Releasing its reserve leaves too little to restore that.</summary>
+    NearlyFull,
+
+    /// <summary>Each sync of the log takes <see cref="StoreSettings.SlowSyncMillis"/>.</summary>
+    Slow,
 }
 
 /// <summary>
@@ -50,6 +56,15 @@ internal sealed class Machine
 
     /// <summary>There is no space for new data.</summary>
     public bool IsFull => Sickness == DiskSickness.Full;
+
+    public SimReserve Reserve { get; } = new();
+
+    public long FreeBytes => Sickness switch
+    {
+        DiskSickness.Full => 0,
+        DiskSickness.NearlyFull => (Reserve.Bytes / 2) + (Reserve.IsMissing ? Reserve.Bytes : 0),
+        _ => DiskBytes,
+    };
 
     public DiskSickness Sickness { get; private set; }
 

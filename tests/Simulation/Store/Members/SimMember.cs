@@ -66,12 +66,15 @@ internal sealed class SimMember
     /// <summary>The member has been removed from the cluster.</summary>
     public bool IsRetired { get; private set; }
 
+    /// <summary>The member is not restarted when its process ends.</summary>
+    public bool IsKeptDown { get; set; }
+
     public static Member Describe(ulong id) =>
         new() { Id = id, Name = $"m{id}", PeerUrls = [$"http://{id}"], ClientUrls = [$"http://c{id}"] };
 
     public void Start()
     {
-        if (Process is not null || Refuses is not null || IsRetired) return;
+        if (Process is not null || Refuses is not null || IsRetired || IsKeptDown) return;
         Machine.PowerOn();
         if (_world.Settings.Bug == StoreBug.VoteNotPersisted) ForgetVote();
         var process = new Process(_world.Queue, new Random(_world.Random.Next()));
@@ -130,7 +133,7 @@ internal sealed class SimMember
             IConsensus consensus = _world.Settings.Bug == StoreBug.StaleReadAfterPause ? new HastyReads(host) : host;
             var expiry = new LeaseExpiry(state.Clock, consensus, clock, NullLogger.Instance);
             var space = new SpaceGuard(
-                consensus, state, () => Space(host, state), new DiskReserve("", 0), _world.Settings.AlarmDisarmsItself,
+                consensus, state, () => Space(host, state), Machine.Reserve, _world.Settings.AlarmDisarmsItself,
                 new MetricRegistry(), NullLogger.Instance);
             var compaction = new AutoCompaction(
                 new StoreOptions { AutoCompactionRetention = $"{_world.Settings.HistorySeconds}s" }, consensus, state, clock,
@@ -174,6 +177,7 @@ internal sealed class SimMember
 
     private void Led(LeaderInfo leader, StoreStateMachine state)
     {
+        _world.Trace.Note("follows", Id, leader.LeaderId, leader.Term, Host?.LeaderChanges is [var last, ..] ? last.Reason : null);
         if (!leader.IsLeader) return;
         _world.Trace.Note("leads", Id, leader.Term);
         try
@@ -210,9 +214,13 @@ internal sealed class SimMember
     };
 
     private SpaceReading Space(ConsensusHost host, StoreStateMachine state) =>
-        new(state.View.Size, _world.Settings.Quota, Machine.IsFull ? 0 : Machine.DiskBytes, Machine.DiskBytes / 4, host.SpaceShortage);
+        new(state.View.Size, _world.Settings.Quota, Machine.FreeBytes, Machine.Reserve.Bytes, host.SpaceShortage);
 
-    private long DiskMicros() => 200 + _world.Random.NextInt64((_world.Network.IsCalm ? 2 : _world.Settings.MaxDiskMillis) * 1000L);
+    private long DiskMicros()
+    {
+        long slowness = Machine.Sickness == DiskSickness.Slow ? _world.Settings.SlowSyncMillis * 1000L : 0;
+        return slowness + 200 + _world.Random.NextInt64((_world.Network.IsCalm ? 2 : _world.Settings.MaxDiskMillis) * 1000L);
+    }
 
     /// <summary>The planted bug: removes the vote from the log.</summary>
     private void ForgetVote()

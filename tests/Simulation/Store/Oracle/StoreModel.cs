@@ -190,6 +190,7 @@ internal sealed partial class StoreModel
     private AlarmResponse Alarm(AlarmRequest request)
     {
         var response = new AlarmResponse();
+        if (request.Action == AlarmRequest.Types.AlarmAction.Get) response.Alarms.AddRange(_alarms.OrderBy(a => a.MemberID));
         AlarmMember[] same = [.. _alarms.Where(a => a.Alarm == request.Alarm && a.MemberID == request.MemberID)];
         if (request.Action == AlarmRequest.Types.AlarmAction.Deactivate) response.Alarms.AddRange(same);
         foreach (AlarmMember alarm in same) _alarms.Remove(alarm);
