@@ -154,19 +154,24 @@ public sealed class LeaderElector(KubeClient client, LeaderElectionOptions optio
     {
         try
         {
+            var hasRenewed = true;
             while (_term.Left > TimeSpan.Zero)
             {
                 var (began, paused) = (time.GetTimestamp(), GC.GetTotalPauseDuration());
-                await Task.Delay(options.RetryPeriod, time, cancellationToken);
+
+                // After a slow renewal, the next one may be due already.
+                var sinceRenewal = _lease.Renewed!.Age(time);
+                var pause = hasRenewed ? new TimeSpan(Math.Max(0, (options.RetryPeriod - sinceRenewal).Ticks)) : options.RetryPeriod;
+                await Task.Delay(pause, time, cancellationToken);
                 var woken = time.GetTimestamp();
-                var isLost = _term.Left is { Ticks: > 0 } left && !await TryTakeAsync(_term, left, cancellationToken) && !_lease.IsMine;
+                hasRenewed = _term.Left is { Ticks: > 0 } left && await TryTakeAsync(_term, left, cancellationToken);
                 if (time.GetElapsedTime(began) > 2 * options.RetryPeriod)
                 {
-                    ClientLog.LeaseLate(log, _name, (time.GetElapsedTime(began, woken) - options.RetryPeriod).TotalSeconds,
+                    ClientLog.LeaseLate(log, _name, (time.GetElapsedTime(began, woken) - pause).TotalSeconds,
                         time.GetElapsedTime(woken).TotalSeconds, (GC.GetTotalPauseDuration() - paused).TotalSeconds);
                 }
 
-                if (isLost) return;
+                if (!hasRenewed && !_lease.IsMine) return;
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

@@ -14,7 +14,7 @@ internal sealed class LeaderTerm(string lease, TimeSpan renewDeadline, TimeProvi
 
     /// <summary>How long the right lasts if it is not renewed. Never negative.</summary>
     public TimeSpan Left =>
-        _renewed is { } renewed && renewDeadline - renewed.Age(time) is var left && left > TimeSpan.Zero ? left : TimeSpan.Zero;
+        _renewed is { } renewed && renewDeadline + renewed.Extension - renewed.Age(time) is { Ticks: > 0 } left ? left : TimeSpan.Zero;
 
     /// <param name="sent">The time immediately before the renewal was sent. The time of the answer does not count, because the process may
     /// have been paused in between.</param>
@@ -36,6 +36,9 @@ internal sealed class LeaderTerm(string lease, TimeSpan renewDeadline, TimeProvi
     /// clock can be set. The one that advanced further counts, because giving up leadership too early does little harm.</summary>
     public sealed record Moment(long Timestamp, DateTimeOffset Utc)
     {
+        /// <summary>How much longer than usual the Lease lasts that was renewed at this moment.</summary>
+        public TimeSpan Extension { get; init; }
+
         public static Moment Now(TimeProvider time) => new(time.GetTimestamp(), time.GetUtcNow());
 
         public TimeSpan Age(TimeProvider time)

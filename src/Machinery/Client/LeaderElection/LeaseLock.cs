@@ -13,10 +13,17 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
 {
     private const string UsualDuration = LeaderElectionOptions.LoneAnnotation;
 
+    /// <summary>A write is slow if it takes more than this fraction of the renew deadline.</summary>
+    private const int SlowWriteFraction = 8;
+
     private readonly Lock _gate = new();
     private Lease? _seen;
     private long _seenAt;
     private bool _isGone;
+
+    /// <summary>What the next renewal adds to the Lease's duration and to the renew deadline. The deadline counts from sending one renewal
+    /// until the answer to the next, so on a slow store it must hold two writes.</summary>
+    private TimeSpan _extension;
 
     /// <summary>Never reset, because a rival of an earlier release would not shorten a long Lease.</summary>
     private bool _hasRival;
@@ -100,7 +107,7 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
 
         if (onlyReads && current.ResourceVersion == mine!.ResourceVersion)
         {
-            Renewed = sent;
+            Renewed = sent with { Extension = Renewed?.Extension ?? TimeSpan.Zero };
             return true;
         }
 
@@ -183,7 +190,9 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
         try
         {
             Observe(await write());
-            Renewed = sent;
+            Renewed = sent with { Extension = _extension };
+            var took = new TimeSpan(Math.Min(time.GetElapsedTime(sent.Timestamp).Ticks, options.RenewDeadline.Ticks));
+            _extension = took > options.RenewDeadline / SlowWriteFraction ? 2 * took : TimeSpan.Zero;
             return true;
         }
         catch (StatusException e) when (e.IsAlreadyExists || e.IsConflict)
@@ -199,7 +208,7 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
         return (before ?? new LeaseSpec()) with
         {
             HolderIdentity = options.Identity,
-            LeaseDurationSeconds = (int)Math.Ceiling(options.LeaseDuration.TotalSeconds),
+            LeaseDurationSeconds = (int)Math.Ceiling((options.LeaseDuration + _extension).TotalSeconds),
             AcquireTime = renewal ? before!.AcquireTime : now,
             RenewTime = now,
             LeaseTransitions = before is null ? 0 : (before.LeaseTransitions ?? 0) + (renewal ? 0 : 1),

@@ -28,6 +28,8 @@ internal sealed class LeaseServer : IAsyncDisposable
 
     public bool IsStale { get; set; }
 
+    public Action? OnWrite { get; set; }
+
     public static async Task<LeaseServer> StartAsync() => new(await FakeApi.StartAsync());
 
     public void Put(LeaseSpec? spec, IReadOnlyDictionary<string, string>? annotations = null)
@@ -66,6 +68,7 @@ internal sealed class LeaseServer : IAsyncDisposable
             if (http.Request.Method != "POST" && Lease is null) return FakeApi.StatusAsync(http, 404, "NotFound", "absent");
             if (http.Request.Method == "PUT" && sent!.ResourceVersion != Lease!.ResourceVersion)
                 return FakeApi.StatusAsync(http, 409, "Conflict", "changed");
+            if (sent is not null) OnWrite?.Invoke();
             if (sent is not null) Put(sent.Spec, sent.Metadata?.Annotations);
             if (IsStale) http.Response.Headers.Warning = "299 - \"answered from the cache\"";
             return FakeApi.JsonAsync(http, System.Text.Encoding.UTF8.GetString(ApiJson.Serialize(Lease)));
