@@ -9,8 +9,7 @@ namespace MiniKube.ControlPlane.ApiServer.Admission;
 
 /// <summary>Requires a permission for each part of a ResourceClaim's status: <c>resourceclaims/binding</c> for the allocation and the
 /// reservations, and <c>resourceclaims/driver</c> for what a driver reports. Unlike Kubernetes, this is a plugin, which an administrator
-/// can disable until the roles of older drivers have been extended. A missing <c>binding</c> only causes a warning, so that
-/// schedulers with older roles keep working.</summary>
+/// can disable until the roles of older drivers have been extended.</summary>
 internal sealed class ClaimStatusAccess(IAuthorizer authorizer) : IValidatingAdmission
 {
     public const string PluginName = "ClaimStatusAccess";
@@ -29,7 +28,7 @@ internal sealed class ClaimStatusAccess(IAuthorizer authorizer) : IValidatingAdm
         FieldErrors errors = [];
         if (!JsonEquality.Same(Binding(status), Binding(old))
             && await RefusalAsync([Question(a, verb, "binding", "", "")], cancellationToken) is { } refusal)
-            a.Context.AddWarning("in Kubernetes, changing status.allocation or status.reservedFor requires "
+            errors.Forbidden(FieldPath.Of("status", "allocation"), "changing status.allocation or status.reservedFor requires "
                 + $"resource=\"resourceclaims/binding\", verb=\"{verb}\" permission: {refusal}");
 
         foreach (var driver in status.Allocation is null ? [] : ChangedDrivers(status, old))

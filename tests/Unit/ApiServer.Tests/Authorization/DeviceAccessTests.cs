@@ -89,7 +89,7 @@ public sealed class DeviceAccessTests
     [InlineData(Driver, "n1", Allocated, Report, "^$")]
     [InlineData(Driver, "n2", Report, Allocated, "is invalid: status.devices.*arbitrary-node:patch.*is forbidden")]
     [InlineData(Driver, "n1", Allocated, Allocated + ""","devices":[{"driver":"nic"}]""", "associated-node:patch.*\"nic\" is forbidden")]
-    [InlineData(Driver, "n1", Allocated, "", "^in Kubernetes, changing status.allocation.*resourceclaims/binding")]
+    [InlineData(Driver, "n1", Allocated, "", "is invalid: status.allocation: Forbidden: changing status.allocation.*resourceclaims/binding")]
     public async Task Each_part_of_a_status_has_its_permission(string name, string node, string before, string after, string expected)
     {
         await new RbacBootstrap(_objects, _objects).RunAsync(default);
