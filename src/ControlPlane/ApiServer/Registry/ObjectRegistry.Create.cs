@@ -143,18 +143,18 @@ public sealed partial class ObjectRegistry
     /// <summary>Creates a key in a transaction that also compares the revisions of the namespace and the definition. Otherwise a slow
     /// request could store its object after one of them has been emptied, and the next one of that name would contain it.</summary>
     private async Task<WriteResult> PutNewAsync(RequestContext c, string key, byte[] value, long lease, CreationParent? definition,
-        Func<long, Task<long>> findAsync)
+        Func<long, Task<long>> findAsync, CancellationToken deadline)
     {
         CreationParent[] parents = [.. new[] { NamespaceOf(c), definition }.OfType<CreationParent>()];
         for (int attempt = 0; attempt < ParentAttempts; attempt++)
         {
             WriteResult result = await client.CreateAsync(key, value, lease,
-                [.. parents.Select(p => (keys.Key(p.Resource, "", p.Name), p.Revision))], findAsync);
+                [.. parents.Select(p => (keys.Key(p.Resource, "", p.Name), p.Revision))], findAsync, deadline);
             if (result.Written || result.Current is not null)
                 return result;
             for (int i = 0; i < parents.Length; i++)
             {
-                ApiObject? now = await GetAsync(parents[i].Resource, "", parents[i].Name, CancellationToken.None);
+                ApiObject? now = await GetAsync(parents[i].Resource, "", parents[i].Name, deadline);
                 parents[i].Confirm(now);
                 parents[i] = parents[i] with { Revision = now!.Metadata.Revision };
             }

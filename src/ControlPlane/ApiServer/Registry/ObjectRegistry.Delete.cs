@@ -131,7 +131,8 @@ public sealed partial class ObjectRegistry
             .About(StepRecord.KindOf(c.Resource.Group, c.Resource.Kind), metadata.Namespace, metadata.Name);
         try
         {
-            result = await client.DeleteAsync(keys.Key(c.Resource, metadata.Namespace, metadata.Name), expected, CancellationToken.None);
+            string key = keys.Key(c.Resource, metadata.Namespace, metadata.Name);
+            result = await client.DeleteAsync(key, expected, WriteDeadline(c, cancellationToken));
         }
         catch (RpcException e)
         {

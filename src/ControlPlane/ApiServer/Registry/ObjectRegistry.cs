@@ -20,9 +20,6 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
 {
     private const int GenerateAttempts = 8;
 
-    /// <summary>Writes with a lease wait for each other, so without a quorum the wait for a lease must end.</summary>
-    private static readonly TimeSpan LeaseLimit = TimeSpan.FromSeconds(5);
-
     private static readonly TimeSpan RetryLimit = TimeSpan.FromMinutes(1);
 
     public FieldTracking Fields { get; } = new(time);
@@ -114,11 +111,12 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         try
         {
             long lease = resource.TimeToLive is { } usual && (TimeToLive ?? usual) is { Ticks: > 0 } ttl
-                ? await TakeLeaseAsync(ttl, value.Length, cancellationToken)
+                ? await leases.TakeAsync(ttl, value.Length, cancellationToken)
                 : 0;
+            CancellationToken deadline = WriteDeadline(c, cancellationToken);
             WriteResult result = expected == 0
-                ? await PutNewAsync(c, key, value, lease, parent, CreationFinder(resource, StoredObject.KeyOf(ns, name), uid))
-                : await client.PutAsync(key, expected, value, lease, CancellationToken.None);
+                ? await PutNewAsync(c, key, value, lease, parent, CreationFinder(resource, StoredObject.KeyOf(ns, name), uid), deadline)
+                : await client.PutAsync(key, expected, value, lease, deadline);
             if (!result.Written)
                 return false;
             await ConvertBackAsync(c, obj, bytes, result.Revision, cancellationToken);
@@ -173,19 +171,10 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         }
     }
 
-    private async Task<long> TakeLeaseAsync(TimeSpan ttl, int bytes, CancellationToken cancellationToken)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(LeaseLimit);
-        try
-        {
-            return await leases.TakeAsync(ttl, bytes, limit.Token);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw ApiErrors.ServiceUnavailable("the store cannot take the write: no quorum: the store does not answer in time");
-        }
-    }
+    /// <summary>A write that has been sent is awaited even if its client disconnects, because its outcome decides what is released. A
+    /// write that cannot be cancelled is such a release, and outlives the deadline too.</summary>
+    private static CancellationToken WriteDeadline(RequestContext c, CancellationToken cancellationToken) =>
+        cancellationToken.CanBeCanceled ? c.Deadline : CancellationToken.None;
 
     /// <summary>Repeats a write until it is decided. The first attempt starts from the cached object: it is nearly always current, and the
     /// transaction detects when it is not. An attempt that ends without a transaction (nothing to change, a refusal) is repeated

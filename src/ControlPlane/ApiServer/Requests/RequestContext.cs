@@ -23,6 +23,7 @@ public sealed class RequestContext
             from.Objects, from.Writer);
         (Services, Cancellation, IsApply, IsStrict) = (from.Services, from.Cancellation, from.IsApply, from.IsStrict);
         HasGuards = from.HasGuards;
+        Deadline = from.Deadline;
         (Features, Trace, _warnings) = (new(from.Features), from.Trace, from._warnings);
     }
 
@@ -67,6 +68,9 @@ public sealed class RequestContext
     public required IServiceProvider Services { get; init; }
 
     public CancellationToken Cancellation { get; init; }
+
+    /// <summary>Is cancelled at the request's deadline, but not when the client disconnects.</summary>
+    public CancellationToken Deadline { get; init; }
 
     /// <summary>What the stages of the request have attached to it, such as its audit event. Derived contexts inherit it.</summary>
     public FeatureCollection Features { get; }

@@ -1,6 +1,7 @@
 using Etcdserverpb;
 using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 
 namespace MiniKube.Testing.Host.Tuning;
 
@@ -21,8 +22,7 @@ internal sealed class StandardObjectsCopy
     public async Task WriteAsync(StorageParts storage, CancellationToken cancellationToken)
     {
         if (_puts is not { } puts) return;
-        await storage.Connection.CallAsync((member, options) => member.Kv.TxnAsync(puts, options), TimeSpan.FromMinutes(1),
-            cancellationToken, isWrite: true);
+        await storage.Connection.CallAsync(CallKind.GuardedWrite, (member, options) => member.Kv.TxnAsync(puts, options), cancellationToken);
     }
 
     /// <summary>Takes the copy from a cluster that no user has seen, unless there is one.</summary>

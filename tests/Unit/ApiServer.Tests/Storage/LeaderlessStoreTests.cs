@@ -42,9 +42,7 @@ public sealed class LeaderlessStoreTests : IAsyncLifetime
     {
         KindCache cache = _storage.Caches.For(StoredObjects.ConfigMaps);
 
-        // Without a leader, a read gets only a moment, which may be too short on a busy machine. A client would ask again.
-        for (int attempt = 1; await Record.ExceptionAsync(() => cache.EnsureLoadedAsync(default).AsTask()) is { } error; attempt++)
-            Assert.True(attempt < 100 && error is RpcException { StatusCode: StatusCode.DeadlineExceeded }, error.ToString());
+        await cache.EnsureLoadedAsync(default);
 
         Assert.Equal(5, cache.Snapshot().Revision);
         Assert.Contains("no leader", _storage.Connection.Health.Down);

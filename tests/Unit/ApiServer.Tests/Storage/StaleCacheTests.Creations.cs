@@ -102,6 +102,6 @@ public sealed partial class StaleCacheTests
     {
         var options = Patient(servers);
         using var connection = new StoreConnection(options, TimeProvider.System);
-        return await new StoreClient(connection, options).CreateAsync("/new", [1], 0, [], findAsync);
+        return await new StoreClient(connection, options).CreateAsync("/new", [1], 0, [], findAsync, CancellationToken.None);
     }
 }

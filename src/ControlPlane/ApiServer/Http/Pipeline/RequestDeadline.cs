@@ -35,15 +35,14 @@ internal static class RequestDeadline
         return timeout > TimeSpan.Zero && timeout < (limit ?? Longest) ? timeout : limit;
     }
 
-    /// <summary>Cancels the request at its deadline, as if the client had disconnected. A write that has been sent to the store is
-    /// completed first.</summary>
+    /// <summary>Cancels the request at its deadline, as if the client had disconnected.</summary>
     /// <exception cref="StatusException">504. A write may have been applied nevertheless.</exception>
     public static async Task RunAsync(HttpContext http, TimeSpan timeout, TimeProvider time, Func<Task> handle, RequestTrace? trace = null)
     {
         CancellationToken disconnected = http.RequestAborted;
         using var deadline = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(disconnected, deadline.Token);
-        http.Features.Set(new Connection(disconnected));
+        http.Features.Set(new Connection(disconnected, deadline.Token));
         http.RequestAborted = either.Token;
         try
         {
@@ -64,9 +63,12 @@ internal static class RequestDeadline
     /// <summary>Returns a token that is cancelled when the client disconnects, but not at the deadline.</summary>
     public static CancellationToken Disconnected(HttpContext http) => http.Features.Get<Connection>()?.Aborted ?? http.RequestAborted;
 
+    /// <summary>Returns a token that is cancelled at the deadline, but not when the client disconnects.</summary>
+    public static CancellationToken Passed(HttpContext http) => http.Features.Get<Connection>()?.Deadline ?? CancellationToken.None;
+
     /// <summary>As in Kubernetes, watches, streams and proxied requests ignore the parameter.</summary>
     private static bool IsLongRunning(HttpRequest request) => RequestInfo.TryParse(request.Path.Value ?? "", out RequestInfo info)
         && RequestVerbs.IsLongRunning(RequestVerbs.Find(request, info) ?? "", info.Subresource);
 
-    private sealed record Connection(CancellationToken Aborted);
+    private sealed record Connection(CancellationToken Aborted, CancellationToken Deadline);
 }

@@ -183,6 +183,7 @@ public sealed class ResourceRequests(
             Writer = reach.Writer,
             Services = reach.Services,
             Cancellation = http.RequestAborted,
+            Deadline = RequestDeadline.Passed(http),
             IsStrict = reach.IsStrict,
             HasGuards = reach.HasGuards,
         };

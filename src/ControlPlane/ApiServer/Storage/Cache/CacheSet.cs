@@ -83,7 +83,7 @@ public sealed partial class CacheSet
             long now = await _revisions.CurrentAsync(cancellationToken);
             return await Feed.CatchUpAsync(now, CatchUpTimeout, cancellationToken) ? null : "the watch on the store lags behind";
         }
-        catch (RpcException e) when (StoreErrors.IsTransient(e))
+        catch (RpcException e) when (StoreErrors.IsTransient(e) && Health.Down is not null)
         {
             return StoreErrors.Reason(e);
         }

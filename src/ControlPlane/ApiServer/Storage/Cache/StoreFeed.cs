@@ -181,7 +181,7 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
     private async Task StartAsync(StoreMember member, CancellationToken cancellationToken)
     {
         var request = new RangeRequest { Key = AllKeys, CountOnly = true, Limit = 1, Serializable = true };
-        DateTime deadline = (time.GetUtcNow() + TimeSpan.FromSeconds(1)).UtcDateTime;
+        DateTime deadline = (time.GetUtcNow() + Stall + Absence).UtcDateTime; // each attempt gives a slow member more time
         RangeResponse response = await member.Kv.RangeAsync(request, new CallOptions(null, deadline, cancellationToken));
         Advance(response.Header.Revision);
         _started.TrySetResult();

@@ -56,7 +56,9 @@ public sealed class MemberDiscovery(StoreConnection connection, StoreOptions opt
     {
         try
         {
-            using AsyncUnaryCall<T> running = call(connection.Options(options.AttemptTimeout, isLocal: false, cancellationToken));
+            DateTime deadline = (time.GetUtcNow() + options.AttemptTimeout).UtcDateTime;
+            using AsyncUnaryCall<T> running =
+                call(StoreConnection.Options(CallKind.Read).WithDeadline(deadline).WithCancellationToken(cancellationToken));
             return await running;
         }
         catch (RpcException)

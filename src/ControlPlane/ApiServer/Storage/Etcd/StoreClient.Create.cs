@@ -14,7 +14,7 @@ public sealed partial class StoreClient
     /// <summary>The limit for all attempts, including those that are refused because the fence has changed.</summary>
     private const int CreateAttempts = 8;
 
-    /// <summary>The limit for attempts with a failed call. Each can last as long as <see cref="StoreOptions.WriteBudget"/>.</summary>
+    /// <summary>The limit for attempts with a failed call.</summary>
     private const int FailedAttempts = 2;
 
     private readonly ByteString _fence = ByteString.CopyFromUtf8(new StorageKeys(options.Prefix).Root + "creation-fence");
@@ -27,7 +27,7 @@ public sealed partial class StoreClient
     /// <param name="findAsync">Called if a response is lost. Returns the revision at which this value was written, or 0 if that has not
     /// happened up to the given revision.</param>
     public async Task<WriteResult> CreateAsync(string key, byte[] value, long lease, (string Key, long Revision)[] parents,
-        Func<long, Task<long>> findAsync)
+        Func<long, Task<long>> findAsync, CancellationToken cancellationToken)
     {
         var id = ByteString.CopyFromUtf8(key);
         for (int attempt = 0, failed = 0; attempt < CreateAttempts && failed < FailedAttempts; attempt++)
@@ -37,16 +37,15 @@ public sealed partial class StoreClient
             Guard(creation, id, 0);
             creation.Compare.AddRange(parents.Select(p => HasRevision(ByteString.CopyFromUtf8(p.Key), p.Revision)));
             int calls = 0;
-            var (response, mayHaveArrived) = await connection.CallAsync(
-                (m, o) => m.Kv.TxnAsync(++calls == 1 ? creation : Guarded(Put(_fence, [], 0), _fence, fence), o), options.WriteBudget,
-                CancellationToken.None, isWrite: true);
+            var (response, answersCreation, mayHaveArrived) = await connection.CallAsync(CallKind.GuardedWrite,
+                (m, o) => m.Kv.TxnAsync(++calls == 1 ? creation : Guarded(Put(_fence, [], 0), _fence, fence), o), cancellationToken);
             long fenceNow = response.Succeeded ? response.Header.Revision : Current(response, 0)?.ModRevision ?? 0;
-            if (calls == 1 && (response.Succeeded || fenceNow == fence))
+            if (answersCreation && (response.Succeeded || fenceNow == fence))
                 return new WriteResult(response.Succeeded, response.Header.Revision, Current(response, 1));
             Volatile.Write(ref _fenceRevision, fenceNow);
             if (calls > 1)
                 failed++;
-            if (mayHaveArrived && await findAsync(response.Header.Revision) is > 0 and var revision)
+            if (!answersCreation && mayHaveArrived && await findAsync(response.Header.Revision) is > 0 and var revision)
                 return new WriteResult(true, revision, null);
         }
         throw new RpcException(new Status(StatusCode.Unavailable, "connections to the store keep failing"));

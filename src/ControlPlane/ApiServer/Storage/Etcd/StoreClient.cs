@@ -23,16 +23,16 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
     public async Task<long> CurrentRevisionAsync(CancellationToken cancellationToken)
     {
         var request = new RangeRequest { Key = AnyKey, CountOnly = true, Limit = 1 };
-        var (response, _) = await connection.CallAsync((m, o) => m.Kv.RangeAsync(request, o), options.ReadBudget, cancellationToken);
+        var (response, _, _) = await connection.CallAsync(CallKind.Read, (m, o) => m.Kv.RangeAsync(request, o), cancellationToken);
         return response.Header.Revision;
     }
 
-    /// <summary>Uses the timeout of a write, which leaves time to try another member if one hangs.</summary>
+    /// <summary>Has the budget of a write, because writes begin with it.</summary>
     /// <param name="revision">0 for now.</param>
     public async Task<(KeyValue? Value, long Revision)> GetAsync(string key, long revision, CancellationToken cancellationToken)
     {
         var request = new RangeRequest { Key = ByteString.CopyFromUtf8(key), Revision = revision };
-        var (response, _) = await connection.CallAsync((m, o) => m.Kv.RangeAsync(request, o), options.WriteBudget, cancellationToken);
+        var (response, _, _) = await connection.CallAsync(CallKind.ReadForWrite, (m, o) => m.Kv.RangeAsync(request, o), cancellationToken);
         return (response.Kvs.Count == 0 ? null : response.Kvs[0], response.Header.Revision);
     }
 
@@ -53,8 +53,8 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
             Serializable = serializable,
             KeysOnly = keysOnly,
         };
-        var (response, _) = await connection.CallAsync((m, o) => m.Kv.RangeAsync(request, o), options.ReadBudget, cancellationToken,
-            isLocal: serializable);
+        CallKind kind = serializable ? CallKind.LocalRead : CallKind.Read;
+        var (response, _, _) = await connection.CallAsync(kind, (m, o) => m.Kv.RangeAsync(request, o), cancellationToken);
         return response;
     }
 
@@ -98,14 +98,14 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
     public async Task PutAsync(string key, byte[] value, long lease, CancellationToken cancellationToken)
     {
         PutRequest request = Put(ByteString.CopyFromUtf8(key), value, lease).RequestPut;
-        await connection.CallAsync((m, o) => m.Kv.PutAsync(request, o), options.WriteBudget, cancellationToken);
+        await connection.CallAsync(CallKind.RepeatableWrite, (m, o) => m.Kv.PutAsync(request, o), cancellationToken);
     }
 
     /// <summary>Deletes unconditionally.</summary>
     public async Task DeleteAsync(string key, CancellationToken cancellationToken)
     {
         var request = new DeleteRangeRequest { Key = ByteString.CopyFromUtf8(key) };
-        await connection.CallAsync((m, o) => m.Kv.DeleteRangeAsync(request, o), options.WriteBudget, cancellationToken);
+        await connection.CallAsync(CallKind.RepeatableWrite, (m, o) => m.Kv.DeleteRangeAsync(request, o), cancellationToken);
     }
 
     /// <summary>Deletes if the key's mod revision is still <paramref name="expected"/>.</summary>
@@ -119,19 +119,19 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
     public async Task<long> GrantLeaseAsync(TimeSpan ttl, CancellationToken cancellationToken)
     {
         var request = new LeaseGrantRequest { TTL = (long)ttl.TotalSeconds };
-        var (response, _) = await connection.CallAsync((m, o) => m.Lease.LeaseGrantAsync(request, o), options.WriteBudget,
+        var (response, _, _) = await connection.CallAsync(CallKind.RepeatableWrite, (m, o) => m.Lease.LeaseGrantAsync(request, o),
             cancellationToken);
         return response.ID;
     }
 
     public async Task CompactAsync(long revision, CancellationToken cancellationToken) =>
-        await connection.CallAsync((m, o) => m.Kv.CompactAsync(new CompactionRequest { Revision = revision }, o), options.WriteBudget,
+        await connection.CallAsync(CallKind.RepeatableWrite, (m, o) => m.Kv.CompactAsync(new CompactionRequest { Revision = revision }, o),
             cancellationToken);
 
     public async Task<StoreSize> SizeAsync(CancellationToken cancellationToken)
     {
-        var (status, _) = await connection.CallAsync((m, o) => m.Maintenance.StatusAsync(new StatusRequest(), o), options.ReadBudget,
-            cancellationToken, isLocal: true);
+        var (status, _, _) = await connection.CallAsync(CallKind.LocalRead, (m, o) => m.Maintenance.StatusAsync(new StatusRequest(), o),
+            cancellationToken);
         return new StoreSize(status.DbSizeInUse, status.DbSizeQuota != 0 ? status.DbSizeQuota : options.QuotaBytes,
             IsFull: status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal)), status.DbSize);
     }
@@ -159,8 +159,8 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
     private async Task<WriteResult> WriteAsync(ByteString key, long expected, RequestOp operation, CancellationToken cancellationToken)
     {
         TxnRequest request = Guarded(operation, key, expected);
-        var (response, retried) = await connection.CallAsync((m, o) => m.Kv.TxnAsync(request, o), options.WriteBudget, cancellationToken,
-            isWrite: true);
+        var (response, _, retried) =
+            await connection.CallAsync(CallKind.GuardedWrite, (m, o) => m.Kv.TxnAsync(request, o), cancellationToken);
         KeyValue? current = Current(response, 0);
         if (!response.Succeeded && retried && (current?.ModRevision ?? 0) != expected)
         {
@@ -179,19 +179,27 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
     private async Task<Event> NextAsync(ByteString key, long after, CancellationToken cancellationToken)
     {
         using AsyncDuplexStreamingCall<WatchRequest, WatchResponse> call = StoreConnection.OpenWatch(connection.Current, cancellationToken,
-            DateTime.UtcNow + options.AttemptTimeout);
+            DateTime.UtcNow + StoreConnection.MaxWait);
         try
         {
             await call.RequestStream.SendAsync(
                 new WatchRequest { CreateRequest = new WatchCreateRequest { Key = key, StartRevision = after + 1 } }, cancellationToken);
             while (await call.ResponseStream.MoveNext(cancellationToken))
+            {
                 if (call.ResponseStream.Current is { Events.Count: > 0 } response)
                     return response.Events[0];
+                if (call.ResponseStream.Current.Canceled)
+                    break;
+            }
             throw new RpcException(new Status(StatusCode.Unavailable, "the store has ended the watch"));
         }
         catch (RpcException e)
         {
             throw new UnconfirmedWriteException(e);
+        }
+        catch (OperationCanceledException)
+        {
+            throw new UnconfirmedWriteException(new RpcException(Status.DefaultCancelled));
         }
     }
 

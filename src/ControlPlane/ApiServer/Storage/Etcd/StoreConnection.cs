@@ -1,17 +1,17 @@
-using System.Net.Sockets;
 using Etcdserverpb;
 using Grpc.Core;
 using MiniKube.Machinery.Tracing;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 
-/// <summary>Calls the store through one of its members, and through the next one if that fails. A call that no member answers within its
-/// budget throws the most informative <see cref="RpcException"/>. While the store is known to be down, calls try each member only
-/// once.</summary>
+/// <summary>The members of the store, and which of them is in use. <see cref="StoreCall{T}"/> decides when a call goes to another member.
+/// </summary>
 public sealed class StoreConnection : IDisposable
 {
+    /// <summary>The limit of a call whose caller has no earlier deadline. It is the default limit of a write request.</summary>
+    internal static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan QuickAttempt = TimeSpan.FromMilliseconds(400);
 
     /// <summary>Makes a member that has no leader refuse calls instead of waiting for one.</summary>
     private static readonly Metadata RequireLeader = new() { { "hasleader", "true" } };
@@ -29,7 +29,7 @@ public sealed class StoreConnection : IDisposable
         _options = options;
         _time = time;
         Health = new StoreHealth(time);
-        Configured = _members = StoreMember.All(options, time);
+        Configured = _members = StoreMember.All(options, Health, time);
         _current = _members[start % _members.Length];
     }
 
@@ -41,61 +41,26 @@ public sealed class StoreConnection : IDisposable
     /// <summary>Those of <see cref="StoreOptions.Servers"/>.</summary>
     internal IReadOnlyList<StoreMember> Configured { get; }
 
-    /// <param name="budget">The time for all attempts together.</param>
-    /// <param name="isLocal">The member responds without asking the others, so it needs no leader, and its response does not show that
-    /// there is a quorum.</param>
-    /// <returns>The response, and whether an earlier attempt may have reached the store too.</returns>
+    internal TimeSpan AttemptTimeout => _options.AttemptTimeout;
+
+    /// <summary>How often a member with a pending call is asked whether it still works.</summary>
+    internal TimeSpan CheckInterval => _options.AttemptTimeout / 4;
+
+    /// <summary>Makes a call, and waits for as long as a member works on it. While the store is known to be down, the call fails at once,
+    /// and is not sent.</summary>
     /// <exception cref="OperationCanceledException">The caller cancelled the call.</exception>
-    /// <exception cref="UnconfirmedWriteException">A write has failed, but one of its attempts may have reached the store.</exception>
-    public async Task<(T Response, bool Retried)> CallAsync<T>(Func<StoreMember, CallOptions, AsyncUnaryCall<T>> call, TimeSpan budget,
-        CancellationToken cancellationToken, bool isLocal = false, bool isWrite = false)
+    /// <exception cref="UnconfirmedWriteException">A guarded write has failed or was cancelled, but it may have reached the store.
+    /// </exception>
+    /// <exception cref="RpcException">The store has refused the call, or is down.</exception>
+    public async Task<StoreAnswer<T>> CallAsync<T>(CallKind kind, Func<StoreMember, CallOptions, AsyncUnaryCall<T>> send,
+        CancellationToken cancellationToken)
     {
-        long start = _time.GetTimestamp();
-        bool ambiguous = false;
-        RpcException? telling = null; // the most informative failure so far
-        for (int attempt = 1; ; attempt++)
-        {
-            bool down = Health.Down is not null;
-            StoreMember member = Current;
-            TimeSpan left = budget - _time.GetElapsedTime(start);
-            TimeSpan patience = down ? QuickAttempt : Min(_options.AttemptTimeout, left);
-            try
-            {
-                using AsyncUnaryCall<T> running = call(member, Options(patience, isLocal, cancellationToken));
-                T response = await running;
-                if (!isLocal)
-                    Health.Answered();
-                return (response, ambiguous);
-            }
-            catch (RpcException e) when (cancellationToken.IsCancellationRequested)
-            {
-                throw new OperationCanceledException(e.Message, e, cancellationToken);
-            }
-            catch (RpcException e) when (StoreErrors.IsTransient(e))
-            {
-                ambiguous |= MayHaveArrived(e);
-                telling = telling is null || StoreErrors.SaysMore(e, telling) ? e : telling;
-                Leave(member);
-                bool exhausted = down ? attempt >= _members.Length : _time.GetElapsedTime(start) + Pause >= budget;
-                if (exhausted)
-                {
-                    Health.GaveUp(telling);
-                    throw isWrite && ambiguous
-                        ? new UnconfirmedWriteException(telling)
-                        : new RpcException(telling.Status, telling.Trailers);
-                }
-                if (attempt % _members.Length == 0)
-                    await PauseAsync(cancellationToken);
-            }
-            catch (RpcException e)
-            {
-                if (!isLocal)
-                    Health.Answered();
-                if (isWrite && ambiguous)
-                    throw new UnconfirmedWriteException(e);
-                throw;
-            }
-        }
+        cancellationToken.ThrowIfCancellationRequested();
+        if (kind != CallKind.LocalRead && Health.Outage is { } outage && !await TryFindWorkingMemberAsync(cancellationToken))
+            throw new RpcException(outage.Status, outage.Trailers);
+
+        TimeSpan budget = kind is CallKind.Read or CallKind.LocalRead ? _options.ReadBudget : _options.WriteBudget;
+        return await new StoreCall<T>(this, kind, send, budget, _time).RunAsync(cancellationToken);
     }
 
     /// <summary>Opens a watch stream to a member.</summary>
@@ -123,7 +88,7 @@ public sealed class StoreConnection : IDisposable
         [
             .. Configured,
             .. endpoints.Except(_options.Servers).Select(endpoint => Array.Find(before, m => m.Endpoint == endpoint)
-                ?? StoreMember.All(_options with { Servers = [endpoint] }, _time)[0]),
+                ?? StoreMember.All(_options with { Servers = [endpoint] }, Health, _time)[0]),
         ];
         _members = members;
         if (!members.Contains(Current))
@@ -140,22 +105,39 @@ public sealed class StoreConnection : IDisposable
             member.Dispose();
     }
 
-    internal CallOptions Options(TimeSpan patience, bool isLocal, CancellationToken cancellationToken) =>
-        new(isLocal ? null : Headers(), (_time.GetUtcNow() + patience).UtcDateTime, cancellationToken);
+    internal static CallOptions Options(CallKind kind) => new(kind == CallKind.LocalRead ? null : Headers());
 
-    /// <summary>While the store is starting, the pause ends as soon as another call or the watch reaches it.</summary>
-    private Task PauseAsync(CancellationToken cancellationToken)
+    /// <summary>All members, beginning with the current one.</summary>
+    internal IEnumerable<StoreMember> MembersInOrder()
+    {
+        StoreMember[] members = _members;
+        int current = Math.Max(0, Array.IndexOf(members, Current));
+        return members.Skip(current).Concat(members.Take(current));
+    }
+
+    /// <summary>While the store is starting, the pause ends as soon as another call or the watch reaches it. Never throws.</summary>
+    internal Task PauseAsync(CancellationToken cancellationToken)
     {
         var pause = Task.Delay(Pause, _time, cancellationToken);
-        return Health.FirstAnswer.IsCompleted ? pause : Task.WhenAny(pause, Health.FirstAnswer).Unwrap();
+        return Health.FirstAnswer.IsCompleted ? Task.WhenAny(pause) : Task.WhenAny(pause, Health.FirstAnswer);
     }
 
     private static Metadata Headers() =>
         TraceStep.Current is { } step ? [.. RequireLeader, new(Tracer.Header, step.Propagate())] : RequireLeader;
 
-    private static bool MayHaveArrived(RpcException e) => e.StatusCode != StatusCode.Unavailable ? !StoreErrors.IsFromLearner(e)
-        : !(e.Status.Detail.Contains("no leader", StringComparison.Ordinal)
-            || e.Status.DebugException?.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
-
-    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b > TimeSpan.Zero ? b : TimeSpan.FromMilliseconds(1);
+    /// <summary>Asks all members at once, and uses the first one that works.</summary>
+    private async Task<bool> TryFindWorkingMemberAsync(CancellationToken cancellationToken)
+    {
+        IEnumerable<Task<StoreMember?>> checks =
+            _members.Select(async member => await member.Probe.CheckAsync() == MemberState.Working ? member : null);
+        await foreach (Task<StoreMember?> check in Task.WhenEach(checks).WithCancellation(cancellationToken))
+        {
+            if (await check is { } member)
+            {
+                Use(member);
+                return true;
+            }
+        }
+        return false;
+    }
 }

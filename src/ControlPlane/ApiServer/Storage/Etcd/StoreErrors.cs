@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Grpc.Core;
 using MiniKube.Machinery.Api.Errors;
 
@@ -20,6 +21,18 @@ internal static class StoreErrors
     /// <summary>A member that is still joining refuses calls without acting on them.</summary>
     public static bool IsFromLearner(RpcException e) => Says(e, "rpc not supported for learner");
 
+    public static bool IsNoLeader(RpcException e) => Says(e, "no leader");
+
+    public static RpcException NoLeader() => new(new Status(StatusCode.Unavailable, "etcdserver: no leader"));
+
+    /// <summary>Whether the store may have acted on a call that has failed with a transient error.</summary>
+    public static bool MayHaveArrived(RpcException e)
+    {
+        Exception? cause = e.Status.DebugException?.GetBaseException();
+        bool wasRefused = cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
+        return !wasRefused && !IsNoLeader(e) && !IsFromLearner(e);
+    }
+
     public static bool IsCompacted(RpcException e) =>
         e.Status.Detail.Contains("required revision has been compacted", StringComparison.Ordinal);
 
@@ -35,9 +48,9 @@ internal static class StoreErrors
     /// <summary>A short reason, for warnings and health checks.</summary>
     public static string Reason(RpcException e) => e switch
     {
-        { StatusCode: StatusCode.DeadlineExceeded or StatusCode.Cancelled } => "no quorum: the store does not answer in time",
-        _ when Says(e, "no leader") => "no leader: the store has lost its quorum",
-        _ when Says(e, "request timed out") => "no quorum: the store's members do not agree in time",
+        { StatusCode: StatusCode.DeadlineExceeded or StatusCode.Cancelled } => "the store does not answer in time",
+        _ when IsNoLeader(e) => "no leader: the store has lost its quorum",
+        _ when Says(e, "request timed out") => "the store's members do not agree in time",
         _ when Says(e, "leader changed") => "no leader: the store is electing one",
         { StatusCode: StatusCode.Unavailable } => $"no member of the store can be reached ({e.Status.Detail})",
         _ => e.Status.Detail,

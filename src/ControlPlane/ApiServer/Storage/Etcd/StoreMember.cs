@@ -12,7 +12,7 @@ public sealed class StoreMember : IDisposable
 {
     private readonly GrpcChannel _channel;
 
-    private StoreMember(string endpoint, GrpcChannel channel)
+    private StoreMember(string endpoint, GrpcChannel channel, StoreOptions options, StoreHealth health, TimeProvider time)
     {
         (Endpoint, _channel) = (endpoint, channel);
         CallInvoker calls = _channel.CreateCallInvoker();
@@ -21,6 +21,7 @@ public sealed class StoreMember : IDisposable
         Lease = new Lease.LeaseClient(calls);
         Maintenance = new Maintenance.MaintenanceClient(calls);
         Cluster = new Cluster.ClusterClient(calls);
+        Probe = new MemberProbe(Kv, health, options.AttemptTimeout / 2, time);
     }
 
     public string Endpoint { get; }
@@ -35,7 +36,9 @@ public sealed class StoreMember : IDisposable
 
     public Cluster.ClusterClient Cluster { get; }
 
-    public static StoreMember[] All(StoreOptions options, TimeProvider time)
+    internal MemberProbe Probe { get; }
+
+    internal static StoreMember[] All(StoreOptions options, StoreHealth health, TimeProvider time)
     {
         GrpcChannel[] channels = GrpcChannels.OpenTogether(options.Servers, new ChannelSettings
         {
@@ -44,9 +47,8 @@ public sealed class StoreMember : IDisposable
             HandshakeAllowance = TimeSpan.FromSeconds(10),
             MaxReceiveMessageSize = null,
             PingInterval = TimeSpan.FromSeconds(10),
-            PingTimeout = TimeSpan.FromSeconds(3),
         });
-        return [.. options.Servers.Zip(channels, (endpoint, channel) => new StoreMember(endpoint, channel))];
+        return [.. options.Servers.Zip(channels, (endpoint, channel) => new StoreMember(endpoint, channel, options, health, time))];
     }
 
     public void Dispose() => _channel.Dispose();

@@ -32,13 +32,12 @@ public sealed record StoreOptions
     [Flag("history-retention", "How long earlier revisions stay readable, while the store uses less than a quarter of its quota.")]
     public TimeSpan HistoryRetention { get; init; }
 
-    /// <summary>The timeout of one call to one member, after which another member is tried.</summary>
+    /// <summary>After this time, a read goes to a second member too. A write does so only if its member does not work.</summary>
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a write is retried before it fails: longer than an election, shorter than the timeouts of clients. A creation
-    /// can take twice as long.</summary>
+    /// <summary>How long a write is retried while no member works: longer than an election, shorter than the timeouts of clients.</summary>
     public TimeSpan WriteBudget { get; init; } = TimeSpan.FromSeconds(4);
 
-    /// <summary>How long a consistent read waits for the store before the cache answers with a warning.</summary>
+    /// <summary>How long a consistent read is retried while no member works, before the cache answers with a warning.</summary>
     public TimeSpan ReadBudget { get; init; } = TimeSpan.FromSeconds(2);
 }
