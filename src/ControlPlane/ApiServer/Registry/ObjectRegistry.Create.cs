@@ -76,7 +76,7 @@ public sealed partial class ObjectRegistry
             DocumentRules.Receive(w.Context, w.Incoming, w.Old, " after mutating admission happens");
     }
 
-    /// <summary>Validating admission, which may take locks until the write has ended. The object is final afterwards.</summary>
+    /// <summary>Validating admission, which may reserve quota until the write has ended. The object is final afterwards.</summary>
     private static async ValueTask AdmitAsync(Write w)
     {
         w.Context.BeginWrite();

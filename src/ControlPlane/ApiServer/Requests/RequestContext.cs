@@ -92,7 +92,7 @@ public sealed class RequestContext
     /// <summary>The uid of the pod that a node has been allowed to evict. Another pod may take its name before the eviction.</summary>
     public string? AdmittedUid { get; set; }
 
-    /// <summary>What admission locks until the object is written or refused. Null while nothing is being written.</summary>
+    /// <summary>What admission reserves until the object is written or refused. Null while nothing is being written.</summary>
     public ICollection<IDisposable>? Locks { get; private set; }
 
     /// <summary>The same request for a given object, with the resource itself instead of a subresource. Warnings are shared.</summary>
@@ -107,7 +107,7 @@ public sealed class RequestContext
 
     public void BeginWrite() => Locks = [];
 
-    /// <summary>Releases the locks.</summary>
+    /// <summary>Releases what admission has reserved.</summary>
     public void EndWrite()
     {
         foreach (IDisposable held in Locks ?? [])

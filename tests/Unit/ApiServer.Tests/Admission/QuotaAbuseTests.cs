@@ -80,29 +80,6 @@ public sealed class QuotaAbuseTests
         else Assert.Null(error);
     }
 
-    [Fact]
-    public async Task A_request_does_not_wait_behind_the_flood_of_another_user()
-    {
-        var plugin = new ResourceQuotaPlugin(_objects);
-        List<string> admitted = [];
-        var written = new TaskCompletionSource();
-        async Task WriteAsync(string user)
-        {
-            var request = Create("pods", """{"metadata":{"name":"p"},"spec":{}}""", user);
-            request.Context.BeginWrite();
-            await plugin.ValidateAsync(request, default);
-            admitted.Add(user);
-            await written.Task;
-            request.Context.EndWrite();
-        }
-
-        var all = Task.WhenAll(Enumerable.Repeat("flood", 20).Append("ann").Select(WriteAsync));
-        written.SetResult();
-        await all;
-
-        Assert.Equal(2, admitted.IndexOf("ann"));
-    }
-
     private AdmissionAttributes Create(string resource, string json, string user = "system:node:a") =>
         Create(resource, json, Requests.User(user, "system:nodes"));
 

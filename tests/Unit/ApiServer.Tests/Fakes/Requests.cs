@@ -19,7 +19,7 @@ internal static class Requests
     public static RequestContext Context(
         InMemoryObjects objects, string group, string resource, string verb = "create", string ns = "default", string name = "",
         UserInfo? user = null, string subresource = "", Action<IServiceCollection>? services = null, TimeProvider? time = null,
-        bool isCancelled = false, bool isAudited = true, bool isStrict = true)
+        bool isCancelled = false, bool isAudited = true, bool isStrict = true, IObjectWriter? writer = null)
     {
         var collection = new ServiceCollection();
         services?.Invoke(collection);
@@ -35,7 +35,7 @@ internal static class Requests
             Time = time ?? new FixedTime(Now),
             Cancellation = new CancellationToken(isCancelled),
             Objects = objects,
-            Writer = objects,
+            Writer = writer ?? objects,
             Services = collection.BuildServiceProvider(),
         };
         if (isAudited)
