@@ -5,6 +5,9 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 
+/// <summary>An object has been added to a namespace, or removed from it.</summary>
+internal readonly record struct CountChange(string Namespace, bool IsRemoval);
+
 /// <summary>The number of objects of one resource in each namespace.</summary>
 internal sealed class CountedResource
 {
@@ -14,18 +17,18 @@ internal sealed class CountedResource
     private readonly Lock _gate = new();
     private readonly Dictionary<string, string> _namespaces = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
-    private readonly Action<string> _changed;
+    private readonly Action<CountChange> _changed;
     private readonly TimeProvider _time;
     private readonly long _started;
     private readonly ResourceMonitor _monitor;
     private readonly Action _resumed;
     private bool _isLate;
 
-    /// <param name="changed">The count in this namespace has changed.</param>
+    /// <param name="changed">The count in a namespace has changed.</param>
     /// <param name="resumed">A late or paused resource is counted now, so any of its counts may be new.</param>
     /// <param name="unserved">The server no longer serves the resource.</param>
-    public CountedResource(KubeClient client, ResourceType resource, IMetadataLimits? limits, Action<string> changed, Action resumed,
-        Action unserved, TimeProvider time, ILogger log, CancellationToken cancellationToken)
+    public CountedResource(KubeClient client, ResourceType resource, IMetadataLimits? limits, Action<CountChange> changed,
+        Action resumed, Action unserved, TimeProvider time, ILogger log, CancellationToken cancellationToken)
     {
         (_changed, _resumed, _time, _started) = (changed, resumed, time, time.GetTimestamp());
         _monitor = new ResourceMonitor(client, resource, limits, [], Add, Remove, time, log, cancellationToken, unserved, resumed);
@@ -66,7 +69,7 @@ internal sealed class CountedResource
             if (!_namespaces.TryAdd(obj.Uid, ns)) return;
             _counts[ns] = _counts.GetValueOrDefault(ns) + 1;
         }
-        _changed(ns);
+        _changed(new CountChange(ns, IsRemoval: false));
     }
 
     private void Remove(string uid)
@@ -77,6 +80,6 @@ internal sealed class CountedResource
             if (!_namespaces.Remove(uid, out ns)) return;
             if (--_counts[ns] == 0) _counts.Remove(ns);
         }
-        _changed(ns);
+        _changed(new CountChange(ns, IsRemoval: true));
     }
 }

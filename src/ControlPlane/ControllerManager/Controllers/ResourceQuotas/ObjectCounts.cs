@@ -10,10 +10,10 @@ using MiniKube.Machinery.Client.Rest;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 
 /// <summary>Counts objects by resource and namespace. A resource is watched from the first time that it is asked for.</summary>
-/// <param name="changed">The count of some resource in this namespace has changed. Called on the loop of a watch.</param>
+/// <param name="changed">The count of some resource in a namespace has changed. Called on the loop of a watch.</param>
 /// <param name="recount">Requests a recount of all quotas after this delay.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds nothing.")]
-internal sealed class ObjectCounts(KubeClient client, IMonitorGuard guard, Action<string> changed, Action<TimeSpan> recount,
+internal sealed class ObjectCounts(KubeClient client, IMonitorGuard guard, Action<CountChange> changed, Action<TimeSpan> recount,
     TimeProvider time, ILogger log)
 {
     /// <summary>A resource that cannot be counted may be removed, or return, without an event.</summary>

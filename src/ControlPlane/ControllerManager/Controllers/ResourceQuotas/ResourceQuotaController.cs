@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
@@ -24,26 +25,29 @@ public sealed class ResourceQuotaController : KeyedController
     private readonly ILister<DeviceClass> _deviceClasses;
     private readonly Lazy<Task> _devicesSynced;
     private readonly ObjectCounts _counts;
+    private readonly PendingCharges _charges = new();
 
     internal ResourceQuotaController(ControllerContext context, IMonitorGuard guard)
         : base(context, Name, workers: 2)
     {
         var quotas = Watch<ResourceQuota>();
         _quotas = quotas.Lister;
+        quotas.AddHandler(null, RecountIfEdited, quota => _charges.Release(quota.Key));
         EnqueueOnChange(quotas);
+        Resync(quotas, Recount);
         _pods = WatchUsers(Watch<Pod>());
         _services = WatchUsers(Watch<Service>());
         _claims = WatchUsers(Watch<PersistentVolumeClaim>());
         var (deviceClaims, classes) = (context.Watch<ResourceClaim>(), context.Watch<DeviceClass>());
         (_deviceClaims, _deviceClasses) = (WatchUsers(deviceClaims), classes.Lister);
-        deviceClaims.AddRelistHandler(Recount);
-        classes.AddHandler(_ => Recount(), (_, _) => Recount(), _ => Recount());
+        deviceClaims.AddRelistHandler(RecountNow);
+        classes.AddHandler(_ => RecountNow(), (_, _) => RecountNow(), _ => RecountNow());
         // The wait for these two caches is limited, because resource.k8s.io can be switched off.
         _devicesSynced = new(() => Task.WhenAny(Task.Delay(MaxDeviceSync, context.Time),
             Task.WhenAll(deviceClaims.WaitForSyncAsync(CancellationToken.None), classes.WaitForSyncAsync(CancellationToken.None))));
-        _counts = new ObjectCounts(Client, guard, EnqueueQuotas, EnqueueAllQuotas, context.Time, Log);
+        _counts = new ObjectCounts(Client, guard, OnCountChanged, RecountAll, context.Time, Log);
 
-        void Recount() => EnqueueAllQuotas(TimeSpan.Zero);
+        void RecountNow() => RecountAll(TimeSpan.Zero);
     }
 
     protected override Task RunInBackgroundAsync(CancellationToken cancellationToken) => _counts.RunAsync(cancellationToken);
@@ -51,26 +55,65 @@ public sealed class ResourceQuotaController : KeyedController
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         await _devicesSynced.Value.WaitAsync(cancellationToken);
-        if (_quotas.Get(key) is not { IsBeingDeleted: false } quota) return;
-        EnqueueAt(key, _pods.InNamespace(quota.Namespace).Select(QuotaUsage.ChargedUntil).Where(end => end >= Now).Min());
+        if (_quotas.Get(key) is not { IsBeingDeleted: false } quota)
+        {
+            _charges.Release(key);
+            return;
+        }
+
+        var now = Now;
+        var nextRelease = _pods.InNamespace(quota.Namespace).Select(QuotaUsage.ChargedUntil).Where(end => end >= now).Min();
+        EnqueueAt(key, nextRelease);
+        var keepsChargesFor = _charges.BeginCount(quota, nextRelease, now, SteadyNow);
+        try
+        {
+            var used = await CountAsync(quota, cancellationToken);
+            if (keepsChargesFor > TimeSpan.Zero && KeepCharges(quota, used))
+            {
+                EnqueueAfter(key, keepsChargesFor);
+            }
+
+            var hard = quota.Spec?.Hard ?? new Dictionary<string, Quantity>();
+            if (!UsageChanges.AreEqual(quota.Status?.Hard, hard) || !UsageChanges.AreEqual(quota.Status?.Used, used))
+            {
+                var status = new ResourceQuotaStatus { Hard = hard, Used = used };
+                await Client.Resource<ResourceQuota>().UpdateStatusAsync(quota with { Status = status }, cancellationToken);
+            }
+        }
+        catch when (keepsChargesFor <= TimeSpan.Zero)
+        {
+            _charges.Release(key); // the retry may lower the usage too
+            throw;
+        }
+    }
+
+    /// <summary>Raises the counted usage to what the status has, and returns whether that has changed anything.</summary>
+    private static bool KeepCharges(ResourceQuota quota, Dictionary<string, Quantity> used)
+    {
+        var charged = quota.Status?.Used?.Where(p => used.TryGetValue(p.Key, out var counted) && p.Value > counted).ToList() ?? [];
+        foreach (var (name, amount) in charged)
+        {
+            used[name] = amount;
+        }
+
+        return charged.Count > 0;
+    }
+
+    /// <summary>The usage of each limit of the quota.</summary>
+    private async Task<Dictionary<string, Quantity>> CountAsync(ResourceQuota quota, CancellationToken cancellationToken)
+    {
         var hard = quota.Spec?.Hard ?? new Dictionary<string, Quantity>();
         var used = UsageOf(quota);
         foreach (var constraint in hard.Keys.Where(c => !used.ContainsKey(c)))
         {
             if (QuotaUsage.Counted(constraint) is not { } resource || !QuotaScopes.Covers(quota.Spec!, null)) continue;
             var count = await _counts.CountAsync(resource, quota.Namespace, cancellationToken);
-            if (count is null) EnqueueAfter(key, ObjectCounts.CountAgain);
+            if (count is null) EnqueueAfter(quota.Key, ObjectCounts.CountAgain);
             if (count is not null) used[constraint] = Quantity.FromValue(count.Value);
             else if (quota.Status?.Used?.TryGetValue(constraint, out var before) == true) used[constraint] = before;
         }
 
-        var status = new ResourceQuotaStatus
-        {
-            Hard = hard,
-            Used = hard.Keys.ToDictionary(name => name, name => used.GetValueOrDefault(name, Quantity.Zero).Canonical()),
-        };
-        if (Same(quota.Status?.Hard, status.Hard) && Same(quota.Status?.Used, status.Used)) return;
-        await Client.Resource<ResourceQuota>().UpdateStatusAsync(quota with { Status = status }, cancellationToken);
+        return hard.Keys.ToDictionary(name => name, name => used.GetValueOrDefault(name, Quantity.Zero).Canonical());
     }
 
     /// <summary>What the objects use whose content matters.</summary>
@@ -100,20 +143,59 @@ public sealed class ResourceQuotaController : KeyedController
     private ILister<T> WatchUsers<T>(SharedInformer<T> informer)
         where T : class, IKubeObject
     {
-        informer.AddHandler(o => EnqueueQuotas(o.Namespace), (_, o) => EnqueueQuotas(o.Namespace), o => EnqueueQuotas(o.Namespace));
+        informer.AddHandler(
+            added => OnCountChanged(new CountChange(added.Namespace, IsRemoval: false)),
+            OnUpdated,
+            deleted => OnCountChanged(new CountChange(deleted.Namespace, IsRemoval: true)));
         return informer.Lister;
+
+        void OnUpdated(T old, T updated)
+        {
+            var quotas = _quotas.InNamespace(updated.Namespace).Where(quota => quota.Spec is not null);
+            foreach (var quota in quotas.Where(quota => UsageChanges.Affects(quota.Spec!, old, updated, Now)))
+            {
+                Recount(quota);
+            }
+        }
     }
 
-    private void EnqueueQuotas(string ns)
+    private void OnCountChanged(CountChange change)
     {
-        foreach (var quota in _quotas.InNamespace(ns)) Queue.Add(quota.Key);
+        foreach (var quota in _quotas.InNamespace(change.Namespace))
+        {
+            if (change.IsRemoval)
+            {
+                _charges.Release(quota.Key);
+            }
+
+            Queue.Add(quota.Key);
+        }
     }
 
-    private void EnqueueAllQuotas(TimeSpan delay)
+    /// <summary>Other limits or scopes can lower the usage.</summary>
+    private void RecountIfEdited(ResourceQuota old, ResourceQuota updated)
     {
-        foreach (var quota in _quotas.List()) Queue.AddAfter(quota.Key, delay);
+        var hasSameSpec = ApiJson.Serialize(old.Spec).AsSpan().SequenceEqual(ApiJson.Serialize(updated.Spec));
+        var hasSameLimits = UsageChanges.AreEqual(updated.Status?.Hard, updated.Spec?.Hard ?? new Dictionary<string, Quantity>());
+        if (!hasSameSpec || !hasSameLimits)
+        {
+            Recount(updated);
+        }
     }
 
-    private static bool Same(IReadOnlyDictionary<string, Quantity>? a, IReadOnlyDictionary<string, Quantity> b) =>
-        (a?.Count ?? 0) == b.Count && b.All(p => a!.TryGetValue(p.Key, out var quantity) && quantity.CompareTo(p.Value) == 0);
+    private void RecountAll(TimeSpan delay)
+    {
+        foreach (var quota in _quotas.List())
+        {
+            _charges.Release(quota.Key);
+            Queue.AddAfter(quota.Key, delay);
+        }
+    }
+
+    /// <summary>Requests a count that may lower the usage.</summary>
+    private void Recount(ResourceQuota quota)
+    {
+        _charges.Release(quota.Key);
+        Queue.Add(quota.Key);
+    }
 }
