@@ -37,7 +37,7 @@ public static class SchedulerApp
         var log = logs.CreateLogger("Scheduler");
         var configuration = flags.Config is null ? new SchedulerConfiguration() : ConfigurationReader.Load(flags.Config);
         var options = configuration.Process.ApplyTo(flags);
-        var basic = new KubeClientOptions { UserAgent = "kube-scheduler", LoggerFactory = logs };
+        var basic = new KubeClientOptions { UserAgent = "kube-scheduler", LoggerFactory = logs }.WithLongWrites();
         await using var leaseClient = options.LeaderElection.LeaderElect ? Connect(options, basic) : null;
         var elector = leaseClient is null ? null : Elector(leaseClient, options, time, log);
         await using var client = Connect(options, basic with

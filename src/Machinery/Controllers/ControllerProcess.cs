@@ -51,14 +51,14 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
         flags.Kubeconfig.Length > 0 ? KubeClient.FromKubeConfig(flags.Kubeconfig, options) : KubeClient.InCluster(options);
 
     /// <param name="elector">If not null, the client writes only while this elector leads.</param>
-    private KubeClientOptions Options(string user, LeaderElector? elector, bool limited) => flags.Policy.Configure(new()
+    private KubeClientOptions Options(string user, LeaderElector? elector, bool limited) => flags.Policy.Configure(new KubeClientOptions
     {
         UserAgent = $"{name}/{user}",
         Qps = limited ? flags.KubeApiQps : 0,
         Burst = flags.KubeApiBurst,
         WriteRight = elector is null ? null : () => elector.WriteRight,
         LoggerFactory = logs,
-    });
+    }.WithLongWrites());
 
     private LeaderElectionOptions ElectionOptions() => new()
     {

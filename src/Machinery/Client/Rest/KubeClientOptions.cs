@@ -21,6 +21,9 @@ public sealed record KubeClientOptions
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>Replaces <see cref="Timeout"/> for requests that change something; null does not.</summary>
+    public TimeSpan? WriteTimeout { get; init; }
+
     /// <summary>
     /// How long a connection with open requests may be silent before it is pinged, and how long the answer may take before it is closed.
     /// Watches are always open, so an idle process pays for short intervals all the time.
@@ -56,6 +59,13 @@ public sealed record KubeClientOptions
     public KubeClientOptions LikeKubectl() =>
         this with { IsLikeKubectl = true, Timeout = System.Threading.Timeout.InfiniteTimeSpan, PingInterval = TimeSpan.FromSeconds(30) };
 
+    /// <summary>For a controller: a write waits for the server's own deadline of two minutes. With a quota or an allocation, one request
+    /// is several writes to the store, and each can take many seconds on a slow disk.</summary>
+    public KubeClientOptions WithLongWrites() => this with { WriteTimeout = TimeSpan.FromSeconds(130) };
+
     /// <summary>For interactive clients, which must detect an unresponsive server within seconds.</summary>
     public KubeClientOptions WithQuickPings() => this with { PingInterval = TimeSpan.FromSeconds(4) };
+
+    internal TimeSpan TimeoutOf(HttpMethod method) =>
+        method == HttpMethod.Get || method == HttpMethod.Head ? Timeout : WriteTimeout ?? Timeout;
 }

@@ -80,7 +80,7 @@ internal sealed class KubeTransport : IDisposable
             if (_credentials is not null) await _credentials.GetAsync(refused: null, cancellationToken);
             if (_rate is not null && !request.IsWatch)
                 await _rate.WaitAsync(true, cancellationToken);
-            if (attempt == 1) timeout.CancelAfter(_options.Timeout);
+            if (attempt == 1) timeout.CancelAfter(_options.TimeoutOf(request.Method));
             right?.Demand();
             try
             {

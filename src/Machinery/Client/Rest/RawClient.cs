@@ -252,7 +252,7 @@ public sealed class RawClient
     }
 
     private HttpRequestException TimedOut(HttpMethod method, string path) =>
-        new($"{method} {path}: no answer within {_options.Timeout.TotalSeconds:0.#}s", new TimeoutException());
+        new($"{method} {path}: no answer within {_options.TimeoutOf(method).TotalSeconds:0.#}s", new TimeoutException());
 }
 
 /// <summary>A complete response.</summary>
