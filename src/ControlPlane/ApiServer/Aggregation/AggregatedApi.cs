@@ -57,6 +57,14 @@ public sealed class AggregatedApis
         }
     }
 
+    /// <summary>The names of the APIServices that cannot be decrypted. A name is removed only after <see cref="Current"/> has its API.
+    /// </summary>
+    public IReadOnlyList<string> Unreadable
+    {
+        get => Volatile.Read(ref field);
+        internal set => Volatile.Write(ref field, value);
+    } = [];
+
     /// <summary>Resources that a program which embeds the server serves itself, for discovery. An APIService or a custom resource of
     /// the same group and version takes their place.</summary>
     internal IReadOnlyList<ResourceType> Embedded { get; set; } = [];

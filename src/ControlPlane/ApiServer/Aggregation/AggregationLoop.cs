@@ -101,7 +101,10 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
         APIService[] remote = [.. stored.Readable.Range().Where(s => s.Json.AsSpan().IndexOf("\"service\""u8) >= 0)
             .Select(s => s.As<APIService>()).Where(s => s.Spec?.Service is not null)];
         if (!_isStarted)
+        {
             apis.Current = [.. remote.Select(Unchecked)];
+            PublishUnreadable(stored);
+        }
         _isStarted = true;
         IReadOnlyList<AggregatedApi> before = apis.Current;
         Task<AggregatedApi>[] checks = [.. remote.Select(s =>
@@ -116,11 +119,20 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
         AggregatedApi[] now = [.. await Task.WhenAll(checks), .. before.Where(a => stored.Unreadable.Find(a.Name) is not null)];
         if (!now.SequenceEqual(apis.Current))
             apis.Current = now;
+        PublishUnreadable(stored);
         // Only what was found just now: API servers with different results would overwrite each other's without a pause.
         for (int i = 0; i < remote.Length; i++)
             if (all || !before.Contains(now[i]))
                 await ReportAsync(remote[i], now[i].Availability, cancellationToken);
         await _local.SyncAsync(stored, BuiltIn, cancellationToken);
+    }
+
+    private void PublishUnreadable(ObjectSnapshot services)
+    {
+        if (!services.Unreadable.Keys.SequenceEqual(apis.Unreadable))
+        {
+            apis.Unreadable = [.. services.Unreadable.Keys];
+        }
     }
 
     /// <returns>The same reference if nothing has changed.</returns>

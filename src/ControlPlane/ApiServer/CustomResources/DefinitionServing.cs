@@ -45,6 +45,9 @@ internal sealed class DefinitionServing(ServedResources served, WebhookClients c
             List<ResourceDescriptor> added = [.. now.Except(before)];
             if (removed.Count + added.Count > 0)
                 served.Change(removed, added);
+            string[] unknown = [.. definitions.Unreadable.Keys.Where(name => !next.ContainsKey(name)).Select(GroupOf)];
+            if (!unknown.SequenceEqual(served.UnreadableGroups))
+                served.UnreadableGroups = unknown;
             _entries = next;
             _unreadable = definitions.Unreadable.Count;
             Interlocked.Exchange(ref _applied, definitions.LastChange);
@@ -67,6 +70,9 @@ internal sealed class DefinitionServing(ServedResources served, WebhookClients c
     /// <summary>Whether the resource is built in. It is never replaced, so the definition has no objects of its own.</summary>
     public static bool IsBuiltIn(KnownDefinition definition) =>
         ResourceTable.All.Any(r => r.Group == definition.Spec.Group && r.Resource == definition.Spec.Names!.Plural);
+
+    /// <summary>The name of a definition is <c>PLURAL.GROUP</c>.</summary>
+    private static string GroupOf(string name) => name[(name.IndexOf('.', StringComparison.Ordinal) + 1)..];
 
     private static IEnumerable<ResourceDescriptor> DescriptorsOf(Dictionary<string, Entry> entries) =>
         entries.Values.SelectMany(e => e.Descriptors);

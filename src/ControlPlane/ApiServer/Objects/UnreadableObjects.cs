@@ -16,6 +16,9 @@ public sealed class UnreadableObjects
 
     public int Count => _values.Count;
 
+    /// <summary>As <see cref="StoredObject.Key"/>.</summary>
+    public IEnumerable<string> Keys => _values.Keys;
+
     /// <summary>As they are stored.</summary>
     public IEnumerable<KeyValue> Values => _values.Values;
 

@@ -15,6 +15,14 @@ public sealed class ServedResources(CacheSet caches, IReadOnlyList<ResourceDescr
 
     public ResourceMap Current => _current;
 
+    /// <summary>The groups of the definitions that this server has never been able to decrypt, so that it does not know their resources.
+    /// A group is removed only after <see cref="Current"/> has its resources.</summary>
+    public IReadOnlyList<string> UnreadableGroups
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = [];
+
     /// <summary>Brings the map up to date with what other servers have added. To be called before a resource is reported as
     /// unknown.</summary>
     public Func<CancellationToken, ValueTask> CatchUpAsync { get; set; } = static _ => ValueTask.CompletedTask;

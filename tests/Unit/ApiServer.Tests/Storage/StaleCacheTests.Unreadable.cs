@@ -1,9 +1,12 @@
+using System.Text.Json.Nodes;
 using Google.Protobuf;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
@@ -101,6 +104,40 @@ public sealed partial class StaleCacheTests
         _storage.Caches.For(services).Receive([new Event { Kv = lost }]);
         await Assert.ThrowsAsync<StatusException>(() => loop.SyncAsync(all: true, default));
         Assert.NotNull(apis.Find("example.com", "v2"));
+    }
+
+    /// <summary>The namespace controller does not finish a deletion while a version is stale.</summary>
+    [Fact]
+    public async Task Discovery_reports_the_APIs_that_have_never_been_readable_as_stale()
+    {
+        Store(Definitions, "", Things, ThingsDefinition);
+        Store(Definitions, "", "others.example.com", Encrypted);
+        Store(APIServiceResource.Descriptor, "", "v1.lost.io", Encrypted);
+        var (apis, serving) = (new AggregatedApis(), new DefinitionServing(_storage.Served, null!, NullLogger.Instance));
+        var documents = new PublishedDocuments(_storage.Served, apis, "10.0.0.1:6443", "v1.36.0");
+        var loop = new AggregationLoop(apis, _storage.Caches, _storage.Reader, new InMemoryObjects(), null, _ => true, TimeProvider.System,
+            NullLogger.Instance);
+        ObjectSnapshot definitions = await _storage.Reader.SnapshotAsync(Definitions, default);
+
+        serving.Apply(definitions);
+        await Assert.ThrowsAsync<StatusException>(() => loop.SyncAsync(all: true, default)); // the local APIServices cannot be updated
+        Assert.Equal(["example.com/v1=Current", "example.com/unreadable=Stale", "lost.io/v1=Stale"], await DiscoverAsync());
+
+        serving.Apply(definitions with { Unreadable = UnreadableObjects.None });
+        Assert.Equal(["example.com/v1=Current", "lost.io/v1=Stale"], await DiscoverAsync());
+
+        async Task<IEnumerable<string>> DiscoverAsync()
+        {
+            using var body = new MemoryStream();
+            var http = new DefaultHttpContext { Request = { Method = "GET", Path = "/apis" }, Response = { Body = body } };
+            http.Request.Headers.Accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
+            Assert.True(await documents.TryHandleAsync(http));
+            await http.Response.CompleteAsync();
+            return JsonNode.Parse(body.ToArray())!["items"]!.AsArray()
+                .Where(group => (string?)group!["metadata"]!["name"] is "example.com" or "lost.io")
+                .SelectMany(group => group!["versions"]!.AsArray()
+                    .Select(version => $"{group["metadata"]!["name"]}/{version!["version"]}={version["freshness"]}"));
+        }
     }
 
     private Task<ResourceDescriptor?> FindServedAsync(string resource) =>

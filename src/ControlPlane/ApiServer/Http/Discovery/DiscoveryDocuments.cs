@@ -20,8 +20,14 @@ public sealed class DiscoveryDocuments
     /// <param name="resources">What this server serves itself.</param>
     /// <param name="aggregated">What other servers serve.</param>
     public DiscoveryDocuments(IReadOnlyList<ResourceType> resources, params IReadOnlyList<AggregatedApi> aggregated)
+        : this(PublishedVersion.All(resources, aggregated))
     {
-        _versions = PublishedVersion.All(resources, aggregated);
+    }
+
+    /// <param name="versions">In the order of discovery.</param>
+    public DiscoveryDocuments(IReadOnlyList<PublishedVersion> versions)
+    {
+        _versions = versions;
         _groups = [.. _versions.GroupBy(v => v.Group)];
     }
 

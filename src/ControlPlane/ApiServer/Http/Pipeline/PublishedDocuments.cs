@@ -31,17 +31,24 @@ public sealed class PublishedDocuments(ServedResources served, AggregatedApis ag
 
     private Documents Current()
     {
-        if (_documents is { } known && known.Describe(served.Current, aggregated.Current, aggregated.Embedded)) return known;
+        if (_documents is { } known && known.Sources == ReadSources()) return known;
         lock (_lock) // so that older documents cannot replace newer ones
         {
-            var (map, added, embedded, last) = (served.Current, aggregated.Current, aggregated.Embedded, _documents);
-            if (last?.Describe(map, added, embedded) == true) return last;
+            var (sources, last) = (ReadSources(), _documents);
+            if (last?.Sources == sources) return last;
+            var (unreadableGroups, unreadableServices, map, added, embedded) = sources;
             var unclaimed = embedded.Where(e => map.Types.All(type => type.ApiVersion != e.ApiVersion));
-            var discovery = new DiscoveryDocuments([.. map.Types, .. unclaimed], added) { StorageVersionOf = map.StorageVersionOf };
+            var unreadable = PublishedVersion.Unreadable(unreadableGroups, unreadableServices);
+            var versions = PublishedVersion.All([.. map.Types, .. unclaimed], added, unreadable);
+            var discovery = new DiscoveryDocuments(versions) { StorageVersionOf = map.StorageVersionOf };
             var openApi = new OpenApiEndpoints([.. map.Types, .. UndocumentedMetrics(map, added, embedded)], version, last?.OpenApi, added);
-            return _documents = new Documents(map, added, embedded, new DiscoveryEndpoints(discovery, serverAddress), openApi);
+            return _documents = new Documents(sources, new DiscoveryEndpoints(discovery, serverAddress), openApi);
         }
     }
+
+    /// <summary>Reads what is unreadable first, so that an API that is becoming readable is in at least one of the lists.</summary>
+    private Sources ReadSources() =>
+        new(served.UnreadableGroups, aggregated.Unreadable, served.Current, aggregated.Current, aggregated.Embedded);
 
     /// <summary>The resources of the metrics API, if it is served by a server that publishes no OpenAPI documents.</summary>
     private static IEnumerable<ResourceType> UndocumentedMetrics(ResourceMap map, IReadOnlyList<AggregatedApi> added,
@@ -52,10 +59,9 @@ public sealed class PublishedDocuments(ServedResources served, AggregatedApis ag
         return MetricsResources.Among(undocumented).Where(metrics => map.Types.All(type => type.ApiVersion != metrics.ApiVersion));
     }
 
-    private sealed record Documents(ResourceMap Map, IReadOnlyList<AggregatedApi> Aggregated, IReadOnlyList<ResourceType> Embedded,
-        DiscoveryEndpoints Discovery, OpenApiEndpoints OpenApi)
-    {
-        public bool Describe(ResourceMap map, IReadOnlyList<AggregatedApi> added, IReadOnlyList<ResourceType> embedded) =>
-            Map == map && Aggregated == added && Embedded == embedded;
-    }
+    /// <summary>What the documents describe. Each part is replaced when it changes, so they are compared by reference.</summary>
+    private readonly record struct Sources(IReadOnlyList<string> UnreadableGroups, IReadOnlyList<string> UnreadableServices,
+        ResourceMap Map, IReadOnlyList<AggregatedApi> Aggregated, IReadOnlyList<ResourceType> Embedded);
+
+    private sealed record Documents(Sources Sources, DiscoveryEndpoints Discovery, OpenApiEndpoints OpenApi);
 }
