@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
 using MiniKube.ControlPlane.ApiServer.Authorization;
@@ -17,7 +18,7 @@ namespace MiniKube.ControlPlane.ApiServer.Composition;
 /// <see cref="IObjectWriter"/>, <see cref="Instruments"/> and
 /// <see cref="TimeProvider"/> in the container; provides <see cref="IAuthenticator"/>, <see cref="ITokenAuthenticator"/>,
 /// <see cref="TokenIssuer"/> (with a signing key), <see cref="Impersonation"/>, <see cref="IAuthorizer"/>, <see cref="RbacAuthorizer"/> and
-/// the <see cref="IStartupTask"/>s, which run in this order.</summary>
+/// the <see cref="IStartupTask"/>s.</summary>
 public static class SecurityServices
 {
     /// <exception cref="IOException">A key, certificate or token file cannot be read.</exception>
@@ -49,6 +50,7 @@ public static class SecurityServices
         services.AddSingleton<IStartupTask, SystemPriorityClasses>();
         services.AddSingleton<IStartupTask, FlowBootstrap>();
         services.AddSingleton<IStartupTask, AuthenticationConfigMap>();
+        services.AddSingleton<IStartupTask, LegacyTokenTracking>();
         return services;
     }
 
@@ -83,8 +85,10 @@ public static class SecurityServices
             : options.ServiceAccountSigningKeyFile.Length > 0 ? [options.ServiceAccountSigningKeyFile] : [];
         if (keyFiles.SelectMany(TokenKey.FromFile).ToList() is { Count: > 0 } keys)
         {
-            chain.Add(new ServiceAccountTokens(keys, options.ServiceAccountIssuers, objects, time));
-            chain.Add(new SecretTokens(keys, options.Audiences, objects));
+            var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("authentication");
+            var use = new SecretTokenUse(objects, services.GetRequiredService<IObjectWriter>(), time, log);
+            chain.Add(new ServiceAccountTokens(keys, options.ServiceAccountIssuers, objects, time) { Use = use });
+            chain.Add(new SecretTokens(keys, options.Audiences, objects) { Use = use });
         }
         if (options.EnableBootstrapTokens) chain.Add(new BootstrapTokens(objects, options.Audiences, time));
         if (services.GetRequiredService<AuthenticationFile>().Tokens is { } issuers) chain.Add(issuers);

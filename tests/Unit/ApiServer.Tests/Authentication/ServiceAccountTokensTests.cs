@@ -85,6 +85,38 @@ public class ServiceAccountTokensTests
     }
 
     [Theory]
+    [InlineData(true, "2024-01-01", "2026-01-01")]
+    [InlineData(false, "2024-01-01", "2026-01-01")]
+    [InlineData(false, "2026-01-01", "2026-01-01")]
+    [InlineData(false, "2026-01-02", "2026-01-02")]
+    public async Task The_use_of_a_token_is_recorded_once_a_day_without_waiting(bool isBound, string label, string expected)
+    {
+        const string LastUsed = "kubernetes.io/legacy-token-last-used";
+        var token = isBound ? Issue(Rsa, c => c with { Secret = new("s", "secret-1") }) : SignedToken.Write(Requests.Json("""
+            {"iss":"kubernetes/serviceaccount","kubernetes.io/serviceaccount/namespace":"default",
+             "kubernetes.io/serviceaccount/secret.name":"s",
+             "kubernetes.io/serviceaccount/service-account.name":"web","kubernetes.io/serviceaccount/service-account.uid":"sa-1"}
+            """), Rsa);
+        _objects.With("", "secrets", $$"""
+            {"metadata":{"name":"s","namespace":"default","uid":"secret-1","labels":{"{{LastUsed}}":"{{label}}"} },
+             "type":"kubernetes.io/service-account-token","data":{"token":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(token))}}"} }
+            """);
+        using var store = new SlowWriter(_objects);
+        var use = new SecretTokenUse(_objects, store, _time, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
+        ControlPlane.ApiServer.Authentication.ITokenAuthenticator tokens = isBound
+            ? new ServiceAccountTokens([Rsa], [Issuer], _objects, _time) { Use = use }
+            : new SecretTokens([Rsa], [Issuer], _objects) { Use = use };
+
+        for (var i = 0; i < 3; i++) Assert.NotNull((await tokens.AuthenticateTokenAsync(token, [Issuer], default)).User);
+        store.Sync();
+
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
+        while ((await _objects.FindAsync(_objects.Resource("", "secrets"), "default", "s", default))!.Labels[LastUsed] != expected)
+            await Task.Delay(5, patience.Token);
+        Assert.Equal(label == expected ? 0 : 1, store.Writes.Count);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_fresh_token_names_its_account_whatever_the_key(bool rsa)

@@ -15,6 +15,8 @@ public sealed class SecretTokens(IReadOnlyList<TokenKey> keys, IReadOnlyList<str
     private const string Issuer = "kubernetes/serviceaccount", Prefix = "kubernetes.io/serviceaccount/";
     private const string InvalidSince = "kubernetes.io/legacy-token-invalid-since";
 
+    public SecretTokenUse? Use { get; init; }
+
     /// <summary>Null unless the Secret has the label with which kube-controller-manager or an administrator disables its token.</summary>
     internal static string? RefusalByLabel(StoredObject secret) => secret.Labels.GetValueOrDefault(InvalidSince) is { Length: > 0 }
         ? $"the token in secret {secret.Key} has been marked invalid; remove the label {InvalidSince} to allow it again"
@@ -32,6 +34,7 @@ public sealed class SecretTokens(IReadOnlyList<TokenKey> keys, IReadOnlyList<str
         if (account is not { DeletionTimestamp: null } || account.Uid != uid
             || !CryptographicOperations.FixedTimeEquals(stored, Encoding.UTF8.GetBytes(token)))
             return TokenResult.Failure("service account token has been invalidated");
+        Use?.Record(secret!);
         if (RefusalByLabel(secret!) is { } refusal) return TokenResult.Failure(refusal);
         return TokenResult.Success(ServiceAccountTokens.UserOf(ns, new BoundRef(name, uid)), own).For(audiences);
 

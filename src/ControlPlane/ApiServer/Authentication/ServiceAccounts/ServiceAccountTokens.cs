@@ -21,6 +21,8 @@ public sealed class ServiceAccountTokens(IReadOnlyList<TokenKey> keys, IReadOnly
 
     private readonly ConcurrentDictionary<string, TokenClaims> _verified = new(StringComparer.Ordinal);
 
+    public SecretTokenUse? Use { get; init; }
+
     public async ValueTask<TokenResult> AuthenticateTokenAsync(string token, IReadOnlyList<string> audiences,
         CancellationToken cancellationToken)
     {
@@ -92,7 +94,10 @@ public sealed class ServiceAccountTokens(IReadOnlyList<TokenKey> keys, IReadOnly
         }
         if (found is null || time.GetUtcNow() - found.DeletionTimestamp > DeletionGrace)
             return $"{resource} {ns}/{reference.Name} of the token has been deleted";
-        // Our controller manager fills token Secrets with bound tokens, so the label must disable those too.
-        return resource == "secrets" ? SecretTokens.RefusalByLabel(found) : null;
+        if (resource != "secrets") return null;
+
+        // Our controller manager fills token Secrets with bound tokens, so the labels apply to those too.
+        Use?.Record(found);
+        return SecretTokens.RefusalByLabel(found);
     }
 }
