@@ -36,4 +36,25 @@ public sealed class ServerLeasesTests
 
         async Task<Mvccpb.KeyValue> KeyAsync() => (await client.GetAsync("/registry/masterleases/192.0.2.1:6443", 0, default)).Value!;
     }
+
+    [Fact]
+    public async Task A_key_lives_longer_after_a_slow_renewal()
+    {
+        using var folder = new TemporaryFolder();
+        await using var member = new OurMember(folder["data"]);
+        await member.StartAsync();
+        var options = new StoreOptions { Servers = [member.Address], WriteBudget = TimeSpan.FromMinutes(1) };
+        using var connection = new StoreConnection(options, TimeProvider.System);
+        var client = new StoreClient(connection, options);
+        await client.PutAsync("/registry/masterleases/192.0.2.2:6443", "{}"u8.ToArray(), 0, default);
+        var time = new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromSeconds(8) }; // 16 seconds pass during a renewal
+        var leases = new ServerLeases(client, new StorageKeys("/registry"), time);
+
+        await leases.RenewAsync(new ServerAddress("192.0.2.1", 6443), default);
+        await leases.RenewAsync(new ServerAddress("192.0.2.1", 6443), default);
+
+        var key = (await client.GetAsync("/registry/masterleases/192.0.2.1:6443", 0, default)).Value!;
+        var lease = await new Etcdserverpb.Lease.LeaseClient(member.Channel).LeaseTimeToLiveAsync(new() { ID = key.Lease });
+        Assert.Equal(15 + (2 * 16), lease.GrantedTTL);
+    }
 }

@@ -22,12 +22,12 @@ internal sealed class LocalApiServices(IObjectReader reader, IObjectWriter write
     {
         ObjectSnapshot definitions = await reader.SnapshotAsync(CustomResourceDefinitionResource.Descriptor, cancellationToken);
         Dictionary<string, APIService> wanted = Wanted(builtIn, definitions);
-        foreach ((string name, APIService service) in wanted)
-            if (services.Find("", name) is null)
-                await CreateAsync(service, cancellationToken);
-        foreach (StoredObject stored in services.Items.Range())
-            if (stored.Labels.GetValueOrDefault(Managed) is "true" or "onstart" && !wanted.ContainsKey(stored.Name))
-                await DeleteAsync(stored, cancellationToken);
+        List<APIService> missing = [.. wanted.Values.Where(service => services.Find("", service.Name) is null)];
+        await Task.WhenAll(missing.Select(service => CreateAsync(service, cancellationToken)));
+
+        IEnumerable<StoredObject> unwanted = services.Items.Range()
+            .Where(stored => stored.Labels.GetValueOrDefault(Managed) is "true" or "onstart" && !wanted.ContainsKey(stored.Name));
+        await Task.WhenAll(unwanted.Select(stored => DeleteAsync(stored, cancellationToken)));
     }
 
     private static Dictionary<string, APIService> Wanted(IReadOnlyList<ResourceDescriptor> builtIn, ObjectSnapshot definitions)
@@ -59,7 +59,7 @@ internal sealed class LocalApiServices(IObjectReader reader, IObjectWriter write
         };
     }
 
-    private async ValueTask CreateAsync(APIService service, CancellationToken cancellationToken)
+    private async Task CreateAsync(APIService service, CancellationToken cancellationToken)
     {
         try
         {
@@ -71,7 +71,7 @@ internal sealed class LocalApiServices(IObjectReader reader, IObjectWriter write
         }
     }
 
-    private async ValueTask DeleteAsync(StoredObject stored, CancellationToken cancellationToken)
+    private async Task DeleteAsync(StoredObject stored, CancellationToken cancellationToken)
     {
         try
         {

@@ -25,7 +25,7 @@ public static class ApiServerHost
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(5);
 
     /// <summary>Time for leaving the endpoints of the kubernetes service, draining, and closing the remaining connections.</summary>
-    private static readonly TimeSpan StopTime = DrainTime * 3;
+    private static readonly TimeSpan StopTime = (DrainTime * 3) + ServerLeases.MaxSlowness;
 
     public static async Task RunAsync(ApiServerOptions options, Embedding embedding, ILoggerFactory logs,
         CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
@@ -5,7 +6,8 @@ using MiniKube.Machinery.Hosting.Health;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
 
-/// <summary>Runs the hooks in order, each until it succeeds, and reports each as a health check. Then repeats them.</summary>
+/// <summary>Runs all hooks at once, each until it succeeds, and reports each as a health check. Then repeats them. On a slow disk,
+/// concurrent writes share a sync.</summary>
 public sealed class PostStartHooks
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(1);
@@ -13,7 +15,7 @@ public sealed class PostStartHooks
 
     private readonly IReadOnlyList<IStartupTask> _hooks;
     private readonly bool[] _done;
-    private readonly List<IStartupTask> _postponed = [];
+    private readonly ConcurrentBag<IStartupTask> _postponed = [];
     private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TimeProvider _time;
     private readonly ILogger _log;
@@ -37,18 +39,7 @@ public sealed class PostStartHooks
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        for (int i = 0; i < _hooks.Count; i++)
-        {
-            // Space is freed through the API, so the server has to become ready although the store is full.
-            Exception? failure;
-            while ((failure = await TryAsync(_hooks[i], cancellationToken)) is not null && !StoreErrors.IsOutOfSpace(failure))
-                await Task.Delay(Retry, _time, cancellationToken);
-            if (failure is null)
-                ApiLog.HookDone(_log, _hooks[i].Name);
-            else
-                _postponed.Add(_hooks[i]);
-            Volatile.Write(ref _done[i], true);
-        }
+        await Task.WhenAll(Enumerable.Range(0, _hooks.Count).Select(index => StartAsync(index, cancellationToken)));
         _finished.TrySetResult();
     }
 
@@ -59,6 +50,20 @@ public sealed class PostStartHooks
 
         // A write that has been sent cannot be cancelled, and must not delay the shutdown if the store does not answer.
         await Task.WhenAll(_hooks.Select(hook => RepeatAsync(hook, cancellationToken))).WaitAsync(cancellationToken);
+    }
+
+    private async Task StartAsync(int index, CancellationToken cancellationToken)
+    {
+        // Space is freed through the API, so the server has to become ready although the store is full.
+        IStartupTask hook = _hooks[index];
+        Exception? failure;
+        while ((failure = await TryAsync(hook, cancellationToken)) is not null && !StoreErrors.IsOutOfSpace(failure))
+            await Task.Delay(Retry, _time, cancellationToken);
+        if (failure is null)
+            ApiLog.HookDone(_log, hook.Name);
+        else
+            _postponed.Add(hook);
+        Volatile.Write(ref _done[index], true);
     }
 
     /// <summary>A hook without an interval is repeated only if it was postponed, and only until it succeeds.</summary>

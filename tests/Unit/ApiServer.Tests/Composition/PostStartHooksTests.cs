@@ -44,6 +44,38 @@ public sealed class PostStartHooksTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => repeating.WaitAsync(Patience));
     }
 
+    [Fact]
+    public async Task The_standard_objects_do_not_wait_for_each_other_on_a_slow_disk()
+    {
+        using var store = new SlowWriter(_objects);
+        PostStartHooks hooks = Hooks(new SystemNamespaces(_objects, store), new RbacBootstrap(_objects, store),
+            new SystemPriorityClasses(_objects, store), new LegacyTokenTracking(_objects, store, _time));
+
+        Task starting = hooks.RunAsync(default);
+        string[] beforeFirstSync = [.. store.Writes];
+        store.Sync();
+        await starting.WaitAsync(Patience);
+
+        Assert.Equal(store.Writes.Where(resource => !resource.EndsWith("bindings", StringComparison.Ordinal)), beforeFirstSync);
+    }
+
+    [Theory]
+    [InlineData(null, "2026-01-01")]
+    [InlineData("soon", "2026-01-01")]
+    [InlineData("2024-05-06", "2024-05-06")]
+    public async Task The_day_since_which_tokens_are_tracked_is_published_once(string? stored, string expected)
+    {
+        const string Name = "kube-apiserver-legacy-service-account-token-tracking";
+        if (stored is not null)
+            _objects.With("", "configmaps",
+                $$"""{"metadata":{"name":"{{Name}}","namespace":"kube-system"},"data":{"since":"{{stored}}"} }""");
+
+        await new LegacyTokenTracking(_objects, _objects, _time).RunAsync(default);
+
+        var found = await _objects.FindAsync(_objects.Resource("", "configmaps"), "kube-system", Name, default);
+        Assert.Equal(expected, (string?)found!.Parse()["data"]!["since"]);
+    }
+
     [Theory]
     [InlineData("no space left on device", true)]
     [InlineData("etcdserver: mvcc: database space exceeded", true)]

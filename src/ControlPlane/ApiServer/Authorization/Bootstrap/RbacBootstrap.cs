@@ -16,7 +16,6 @@ public sealed class RbacBootstrap(IObjectReader objects, IObjectWriter writer) :
 {
     private const string ApiGroup = "rbac.authorization.k8s.io";
     private const string AutoUpdate = "rbac.authorization.kubernetes.io/autoupdate";
-    private const int MaxWritesAtOnce = 16;
     private static readonly Dictionary<string, string> BootstrapLabels = new() { ["kubernetes.io/bootstrapping"] = "rbac-defaults" };
 
     public string Name => "rbac/bootstrap-roles";
@@ -26,16 +25,15 @@ public sealed class RbacBootstrap(IObjectReader objects, IObjectWriter writer) :
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var together = new ParallelOptions { MaxDegreeOfParallelism = MaxWritesAtOnce, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(UserRoles.All.Concat(ComponentRoles.All).Concat(ControllerRoles.All), together,
-            (role, _) => new(EnsureAsync("clusterroles", ClusterRoleOf(role), Complete, cancellationToken)));
-        await Parallel.ForEachAsync(NamespacedRoles.All, together,
-            (role, _) => new(EnsureAsync("roles", RoleOf(role), Complete, cancellationToken)));
-        await Parallel.ForEachAsync(StandardBindings.All, together, (binding, _) => new(binding.Namespace.Length == 0
+        IEnumerable<Task> clusterRoles = UserRoles.All.Concat(ComponentRoles.All).Concat(ControllerRoles.All)
+            .Select(role => EnsureAsync("clusterroles", ClusterRoleOf(role), Complete, cancellationToken));
+        IEnumerable<Task> roles = NamespacedRoles.All.Select(role => EnsureAsync("roles", RoleOf(role), Complete, cancellationToken));
+        await Task.WhenAll(clusterRoles.Concat(roles));
+
+        await Task.WhenAll(StandardBindings.All.Select(binding => binding.Namespace.Length == 0
             ? EnsureAsync("clusterrolebindings", ClusterBindingOf(binding), Complete, cancellationToken)
             : EnsureAsync("rolebindings", BindingOf(binding), Complete, cancellationToken)));
-        foreach (StandardBinding earlier in StandardBindings.Renamed)
-            await RemoveIfUnchangedAsync(ClusterBindingOf(earlier), cancellationToken);
+        await Task.WhenAll(StandardBindings.Renamed.Select(old => RemoveIfUnchangedAsync(ClusterBindingOf(old), cancellationToken)));
     }
 
     /// <summary>Its successor exists by now, and servers of earlier releases apply that too, so no permission is interrupted. If one of

@@ -15,15 +15,14 @@ public sealed class SystemNamespaces(IObjectReader objects, IObjectWriter writer
 
     public string Name => "start-system-namespaces-controller";
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(Names.Select(name => EnsureAsync(name, cancellationToken)));
+
+    private async Task EnsureAsync(string name, CancellationToken cancellationToken)
     {
         var descriptor = objects.Resource("", "namespaces");
-        foreach (var name in Names)
-        {
-            if (await objects.FindAsync(descriptor, "", name, cancellationToken) is not null) continue;
-            var ns = new Namespace { ApiVersion = "v1", Kind = "Namespace", Metadata = new ObjectMeta { Name = name } };
-            await StartupWrites.CreateOnceAsync(writer, descriptor, ApiObject.Of(ns), cancellationToken);
-        }
+        if (await objects.FindAsync(descriptor, "", name, cancellationToken) is not null) return;
+        var ns = new Namespace { ApiVersion = "v1", Kind = "Namespace", Metadata = new ObjectMeta { Name = name } };
+        await StartupWrites.CreateOnceAsync(writer, descriptor, ApiObject.Of(ns), cancellationToken);
     }
 }
 
@@ -32,14 +31,12 @@ public sealed class SystemPriorityClasses(IObjectReader objects, IObjectWriter w
 {
     public string Name => "scheduling/bootstrap-system-priority-classes";
 
-    public async Task RunAsync(CancellationToken cancellationToken)
-    {
-        await EnsureAsync("system-node-critical", 2_000_001_000,
-            "Used for system critical pods that must not be moved from their current node.", cancellationToken);
-        await EnsureAsync("system-cluster-critical", 2_000_000_000,
+    public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        EnsureAsync("system-node-critical", 2_000_001_000,
+            "Used for system critical pods that must not be moved from their current node.", cancellationToken),
+        EnsureAsync("system-cluster-critical", 2_000_000_000,
             "Used for system critical pods that must run in the cluster, but can be moved to another node if necessary.",
-            cancellationToken);
-    }
+            cancellationToken));
 
     private async Task EnsureAsync(string name, int value, string description, CancellationToken cancellationToken)
     {

@@ -29,10 +29,17 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
 
     private string ClusterIp => network.ApiAddress.ToString();
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(EnsureRangeAsync(cancellationToken), EnsureServiceAsync(cancellationToken));
+
+    private async Task EnsureRangeAsync(CancellationToken cancellationToken)
     {
         if (await reader.FindAsync(ServiceCIDRResource.Descriptor, "", Service, cancellationToken) is null)
             await StartupWrites.CreateOnceAsync(writer, ServiceCIDRResource.Descriptor, ApiObject.Of(Range()), cancellationToken);
+    }
+
+    private async Task EnsureServiceAsync(CancellationToken cancellationToken)
+    {
         if (await reader.FindAsync(ServiceResource.Descriptor, Namespace, Service, cancellationToken) is null)
         {
             if (!await TryReleaseAddressAsync(cancellationToken))

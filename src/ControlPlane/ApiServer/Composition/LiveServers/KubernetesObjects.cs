@@ -16,12 +16,12 @@ public sealed class KubernetesObjects(IObjectReader reader, IObjectWriter writer
 
     public async Task ReconcileAsync(IReadOnlyList<ServerAddress> servers, CancellationToken cancellationToken)
     {
-        await _objects.KeepAsync(reader.Resource("", "endpoints"), new ApiObject(KubernetesDocuments.Endpoints(servers)),
+        Task endpoints = _objects.KeepAsync(reader.Resource("", "endpoints"), new ApiObject(KubernetesDocuments.Endpoints(servers)),
             cancellationToken);
         ResourceDescriptor slices = reader.Resource("discovery.k8s.io", "endpointslices");
         IReadOnlyDictionary<string, JsonObject> wanted = KubernetesDocuments.Slices(servers);
-        foreach (JsonObject slice in wanted.Values)
-            await _objects.KeepAsync(slices, new ApiObject(slice), cancellationToken);
+        IEnumerable<Task> sliceWrites = wanted.Values.Select(slice => _objects.KeepAsync(slices, new ApiObject(slice), cancellationToken));
+        await Task.WhenAll([endpoints, .. sliceWrites]);
         if (!followsLeases)
             return; // a server without the flag would create its slices again
         ObjectSnapshot known = await reader.SnapshotAsync(slices, cancellationToken);

@@ -19,8 +19,14 @@ public sealed class ServerLeases(StoreClient client, StorageKeys keys, TimeProvi
     private const string LoneMark = """ "annotations":{"mk.dev/alone":"true"} """;
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(15), LoneLife = TimeSpan.FromMinutes(20);
 
+    internal static readonly TimeSpan MaxSlowness = TimeSpan.FromSeconds(30);
+
     /// <summary>The last lease with a long life.</summary>
     private (long Id, long Granted) _lone;
+
+    /// <summary>How long the writes of the last renewal took, in whole seconds. Unlike in Kubernetes, a key lives longer on a slow disk,
+    /// where it would otherwise expire before each renewal.</summary>
+    public TimeSpan Slowness { get; private set; }
 
     private string Folder => $"{keys.Root}masterleases/";
 
@@ -30,8 +36,22 @@ public sealed class ServerLeases(StoreClient client, StorageKeys keys, TimeProvi
         Mvccpb.KeyValue[] others = [.. found.Kvs.Where(kv => kv.Key.ToStringUtf8() != Key(server))];
         if (others is [] && found.Kvs is [var own] && own.Lease == _lone.Id && time.GetElapsedTime(_lone.Granted) < LoneLife / 2)
             return;
+        long began = time.GetTimestamp();
+        try
+        {
+            await WriteKeyAsync(server, others, cancellationToken);
+        }
+        finally
+        {
+            var took = TimeSpan.FromSeconds(Math.Floor(time.GetElapsedTime(began).TotalSeconds));
+            Slowness = took < MaxSlowness ? took : MaxSlowness;
+        }
+    }
+
+    private async Task WriteKeyAsync(ServerAddress server, Mvccpb.KeyValue[] others, CancellationToken cancellationToken)
+    {
         long now = time.GetTimestamp();
-        long lease = await client.GrantLeaseAsync(others is [] ? LoneLife : Life, cancellationToken);
+        long lease = await client.GrantLeaseAsync(others is [] ? LoneLife : Life + (2 * Slowness), cancellationToken);
         string json = $$$"""
             {"kind":"Endpoints","apiVersion":"v1","metadata":{{{{(others is [] ? LoneMark : "")}}}},
             "subsets":[{"addresses":[{"ip":"{{{server.Ip}}}"}],"ports":[{"port":{{{server.Port}}}}]}]}

@@ -43,7 +43,7 @@ public sealed class ServiceEndpoints(ServerAddress self, ServerLeases leases, Ku
     {
         if (!_entered)
             return;
-        using var timeout = new CancellationTokenSource(LeaveTimeout);
+        using var timeout = new CancellationTokenSource(LeaveTimeout + leases.Slowness);
         try
         {
             await leases.RemoveAsync(self, timeout.Token);
@@ -61,7 +61,13 @@ public sealed class ServiceEndpoints(ServerAddress self, ServerLeases leases, Ku
         {
             await leases.RenewAsync(self, cancellationToken);
             _entered = true;
-            await objects.ReconcileAsync(await leases.LiveAsync(cancellationToken), cancellationToken);
+
+            // As in Kubernetes, a server whose own key has expired already does not erase all endpoints.
+            IReadOnlyList<ServerAddress> live = await leases.LiveAsync(cancellationToken);
+            if (live.Count > 0)
+            {
+                await objects.ReconcileAsync(live, cancellationToken);
+            }
         }
         catch (Exception e) when (e is RpcException or StatusException)
         {
