@@ -35,6 +35,20 @@ public sealed class TracingTests
     }
 
     [Fact]
+    public async Task Spans_are_exported_through_a_slow_link()
+    {
+        await using var collector = await OtlpCollector.StartAsync();
+        var address = new Uri($"http://{collector.Endpoint}");
+        await using var link = SlowLink.To(address);
+        using var span = new Activity("step").Start();
+        using var output = new OtlpOutput("test", link.Through(address));
+
+        Assert.True(await Task.Run(() => output.Send([span]) && output.Send([span])));
+        Assert.Equal(["step", "step"], collector.Spans.Select(s => s.Name));
+        Assert.NotEqual(0, link.SplitReplies);
+    }
+
+    [Fact]
     [Trait("Part", "long")]
     public async Task Sampled_requests_of_administrators_are_exported_and_no_step_quotes_a_Secret()
     {

@@ -16,6 +16,9 @@ internal sealed class AvailabilityCheck(TimeProvider time)
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Stagger = TimeSpan.FromMilliseconds(750);
 
+    /// <summary>As in Kubernetes.</summary>
+    private static readonly TimeSpan OpenApiTimeout = TimeSpan.FromMinutes(1);
+
     /// <param name="readsOpenApi">Reads the OpenAPI documents, which are large, even if the resources are the same as before.</param>
     public async Task<AggregatedApi> RunAsync(AggregatedApi api, bool readsOpenApi, CancellationToken cancellationToken)
     {
@@ -27,8 +30,10 @@ internal sealed class AvailabilityCheck(TimeProvider time)
             byte[] answer = await ReadAnyAsync(api, url, Attempts, either.Token);
             byte[] hash = SHA256.HashData(answer);
             bool isSame = hash.AsSpan().SequenceEqual(api.ResourceListHash);
-            if (readsOpenApi || !isSame || api.OpenApi.IsDue(time.GetSteadyNow()))
-                api = api with { OpenApi = await AggregatedOpenApi.ReadAsync(api, time.GetSteadyNow(), either.Token) };
+            bool isRetryDue = api.Server.OpenApiDownload is null && api.OpenApi.IsDue(time.GetSteadyNow());
+            if (readsOpenApi || !isSame || isRetryDue)
+                api.Server.OpenApiDownload = DownloadOpenApiAsync(api, cancellationToken);
+            api = await WithOpenApiAsync(api, either.Token);
             return isSame
                 ? api with { Availability = Availability.Passed }
                 : api with
@@ -47,6 +52,33 @@ internal sealed class AvailabilityCheck(TimeProvider time)
                 Availability = Availability.No("FailedDiscoveryCheck", $"failing or missing response from {url}: {reason}"),
             };
         }
+    }
+
+    /// <summary>A download that outlasts this check continues, and a later check takes its result.</summary>
+    private static async Task<AggregatedApi> WithOpenApiAsync(AggregatedApi api, CancellationToken cancellationToken)
+    {
+        Task<AggregatedOpenApi>? download = api.Server.OpenApiDownload;
+        if (download is null)
+        {
+            return api;
+        }
+
+        Task waiting = download.WaitAsync(cancellationToken);
+        await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!download.IsCompleted)
+        {
+            return api;
+        }
+
+        api.Server.OpenApiDownload = null;
+        return api with { OpenApi = await download };
+    }
+
+    private async Task<AggregatedOpenApi> DownloadOpenApiAsync(AggregatedApi api, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(OpenApiTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        return await AggregatedOpenApi.ReadAsync(api, time.GetSteadyNow(), either.Token);
     }
 
     /// <summary>The next request is sent when this one has failed or is slow. The first answer counts.</summary>

@@ -20,7 +20,8 @@ public sealed class ServerConnection
     /// 64 KiB.</summary>
     private const int MaxHeadersKiB = 16;
 
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
+    /// <summary>Kubernetes has 30 seconds to connect, and 10 for the TLS handshake.</summary>
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(40);
 
     private readonly Func<IPAddress, bool> _allows;
     private readonly Func<SslClientAuthenticationOptions> _tls;
@@ -65,6 +66,9 @@ public sealed class ServerConnection
 
     /// <summary>When the last check has started. Only for the <see cref="AggregationLoop"/>.</summary>
     internal DateTimeOffset CheckedAt { get; set; }
+
+    /// <summary>The download whose result no check has taken yet. Only for the <see cref="AvailabilityCheck"/>.</summary>
+    internal Task<AggregatedOpenApi>? OpenApiDownload { get; set; }
 
     /// <summary>Upgrade requests and writes without a body use a dedicated connection. A server may stop handling HTTP even after it
     /// rejects an upgrade, and HttpClient retries a request without a body if a pooled connection closes.</summary>

@@ -9,7 +9,8 @@ namespace MiniKube.ControlPlane.ApiServer.Authentication;
 /// <summary>Asks a webhook whom a token belongs to, with a TokenReview. Its answers are cached; its failures are not.</summary>
 public sealed class WebhookTokens : ITokenAuthenticator
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    /// <summary>As in Kubernetes.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly ConfiguredServer _server;
     private readonly AuthenticationOptions _options;

@@ -23,7 +23,7 @@ using Yarp.ReverseProxy.Forwarder;
 namespace MiniKube.ApiServer.Tests.Aggregation;
 
 /// <summary>Requests through a real proxy to a real server, which may be hostile.</summary>
-public sealed class AggregatedRequestsTests : IDisposable
+public sealed partial class AggregatedRequestsTests : IDisposable
 {
     private const string Root = "/apis/example.com/v1";
 
@@ -258,7 +258,7 @@ public sealed class AggregatedRequestsTests : IDisposable
         };
         var api = new AggregatedApi("", "v1.example.com", spec, new ServerConnection(spec, null, _ => true)
         {
-            Endpoints = [new DnsEndPoint(backend.Address.Host, backend.Address.Port)],
+            Endpoints = [new DnsEndPoint(backend.Address.Host, _portOf(backend.Address))],
         })
         {
             Availability = Availability.Passed,

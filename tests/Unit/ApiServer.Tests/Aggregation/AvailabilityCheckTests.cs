@@ -179,6 +179,46 @@ public sealed class AvailabilityCheckTests : IDisposable
         Assert.Equal(expected, requests);
     }
 
+    [Fact]
+    public async Task A_server_is_checked_and_its_documents_are_read_through_a_slow_link()
+    {
+        await using LoopbackServer backend = await LoopbackServer.StartAsync(http => http.Response.WriteAsync(
+            http.Request.Path.StartsWithSegments("/apis") ? Resources : """{"openapi":"3","definitions":{"a":{}}}"""), _certificate);
+        await using var link = SlowLink.To(backend.Address);
+        AggregatedApi api = Api(backend);
+        api.Server.Endpoints = [new DnsEndPoint("127.0.0.1", link.Port)];
+
+        api = await CheckAsync(api);
+
+        Assert.Equal((Availability.Passed, "a"), (api.Availability, api.OpenApi.Definitions.Single().Key));
+        Assert.NotEqual(0, link.SplitReplies);
+    }
+
+    [Fact]
+    public async Task The_download_of_an_OpenAPI_document_may_outlast_a_check()
+    {
+        var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using LoopbackServer backend = await LoopbackServer.StartAsync(async http =>
+        {
+            if (http.Request.Path == "/openapi/v2")
+            {
+                arrived.SetResult(); // fails a second download
+                await released.Task;
+            }
+            await http.Response.WriteAsync(http.Request.Path.StartsWithSegments("/apis") ? Resources : """{"definitions":{"a":{}}}""");
+        }, _certificate);
+        Task<AggregatedApi> check = CheckAsync(Api(backend));
+        await arrived.Task;
+
+        _time.Advance(TimeSpan.FromSeconds(20));
+        AggregatedApi api = await check;
+        released.SetResult();
+
+        Assert.Equal(Availability.Passed, api.Availability);
+        Assert.Equal("a", (await CheckAsync(api)).OpenApi.Definitions.Single().Key);
+    }
+
     private Task<AggregatedApi> CheckAsync(AggregatedApi api) => new AvailabilityCheck(_time).RunAsync(api, readsOpenApi: false, default);
 
     private static AggregatedApi Api(LoopbackServer backend)

@@ -52,6 +52,21 @@ public sealed class JwtTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_keys_arrive_through_a_slow_link_from_an_issuer_that_takes_long()
+    {
+        SlowLink link = _issuer.UseSlowLink();
+        Func<string, string?> answer = _issuer.Answer;
+        _issuer.Answer = path =>
+        {
+            _files.Time.Advance(TimeSpan.FromSeconds(20));
+            return answer(path);
+        };
+
+        Assert.Equal("oidc:ann", (await AskAsync(Load(BySubject), Token())).User?.Name);
+        Assert.NotEqual(0, link.SplitReplies);
+    }
+
+    [Fact]
     public async Task Forged_tokens_are_refused()
     {
         AuthenticationFile file = Load(BySubject);

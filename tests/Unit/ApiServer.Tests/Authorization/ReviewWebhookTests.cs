@@ -70,6 +70,32 @@ public sealed class ReviewWebhookTests : IAsyncLifetime
         Assert.Equal(("Bearer ours", """{"token":"t1","audiences":["api"]}"""), (authorization, body!["spec"]!.ToJsonString()));
     }
 
+    [Fact]
+    public async Task A_token_is_reviewed_through_a_slow_link_by_a_webhook_that_takes_long()
+    {
+        SlowLink link = _hook.UseSlowLink();
+        var tokens = new WebhookTokens(WebhookKubeconfig.Load("flag", _hook.Kubeconfig(_files), _files.Time),
+            new AuthenticationOptions { ApiAudiences = ["api"] }, _files.Time);
+        _hook.Answer = _ =>
+        {
+            _files.Time.Advance(TimeSpan.FromSeconds(20));
+            return """{"status":{"authenticated":true,"user":{"username":"ann"}}}""";
+        };
+
+        Assert.Equal("ann", (await tokens.AuthenticateTokenAsync("t", ["api"], default)).User?.Name);
+        Assert.NotEqual(0, link.SplitReplies);
+    }
+
+    [Fact]
+    public async Task A_request_is_authorized_through_a_slow_link()
+    {
+        SlowLink link = _hook.UseSlowLink();
+        _hook.Answer = _ => """{"status":{"allowed":true}}""";
+
+        Assert.Equal(AuthorizationVerdict.Allow, (await FromFile("failurePolicy: Deny").AuthorizeAsync(ListPods, default)).Verdict);
+        Assert.NotEqual(0, link.SplitReplies);
+    }
+
     [Theory]
     [InlineData("""{"status":{"allowed":true}}""", "NoOpinion", AuthorizationVerdict.Allow)]
     [InlineData("""{"status":{"allowed":false}}""", "Deny", AuthorizationVerdict.NoOpinion)]

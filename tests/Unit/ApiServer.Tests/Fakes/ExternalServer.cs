@@ -16,10 +16,11 @@ internal sealed class ExternalServer : IAsyncDisposable
     });
 
     private LoopbackServer _server = null!;
+    private SlowLink? _link;
 
     public static string Authority => Certificates.Value.Authority;
 
-    public string Url => _server.Address.ToString().TrimEnd('/');
+    public string Url => (_link?.Through(_server.Address) ?? _server.Address).ToString().TrimEnd('/');
 
     public ConcurrentQueue<(string Path, string Authorization, JsonNode? Body)> Requests { get; } = new();
 
@@ -45,7 +46,14 @@ internal sealed class ExternalServer : IAsyncDisposable
             """);
     }
 
-    public ValueTask DisposeAsync() => _server.DisposeAsync();
+    /// <summary>From now on, <see cref="Url"/> leads through a link that delays and splits replies.</summary>
+    public SlowLink UseSlowLink() => _link = SlowLink.To(_server.Address);
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_link is not null) await _link.DisposeAsync();
+        await _server.DisposeAsync();
+    }
 
     private async Task HandleAsync(HttpContext http)
     {

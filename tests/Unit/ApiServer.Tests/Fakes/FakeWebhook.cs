@@ -51,13 +51,16 @@ internal sealed class FakeWebhook : IAsyncDisposable
             certificate);
         var bundle = Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(authority.Certificate.ExportCertificatePem()));
         hook.Client = $$$"""{"caBundle":"{{{bundle}}}","service":{"namespace":"default","name":"hook","path":"/PATH","port":443}}""";
-        objects.With("", "services", """{"metadata":{"name":"hook","namespace":"default"},"spec":{"ports":[{"port":443}]}}""")
-            .With("discovery.k8s.io", "endpointslices", $$$"""
-                {"metadata":{"name":"hook-1","namespace":"default","labels":{"kubernetes.io/service-name":"hook"}},"addressType":"IPv4",
-                 "endpoints":[{"addresses":["127.0.0.1"]}],"ports":[{"port":{{{hook.Address.Port}}}}]}
-                """);
+        objects.With("", "services", """{"metadata":{"name":"hook","namespace":"default"},"spec":{"ports":[{"port":443}]}}""");
+        SetEndpoint(objects, hook.Address.Port);
         return hook;
     }
+
+    /// <summary>Makes the Service lead to this port on loopback.</summary>
+    public static void SetEndpoint(InMemoryObjects objects, int port) => objects.With("discovery.k8s.io", "endpointslices", $$$"""
+        {"metadata":{"name":"hook-1","namespace":"default","labels":{"kubernetes.io/service-name":"hook"}},"addressType":"IPv4",
+         "endpoints":[{"addresses":["127.0.0.1"]}],"ports":[{"port":{{{port}}}}]}
+        """);
 
     /// <summary>Clients that may call this process.</summary>
     public static WebhookClients Clients(InMemoryObjects objects, TimeProvider? time = null) =>

@@ -14,6 +14,18 @@ public sealed class ExtenderTests : IAsyncLifetime
     public async Task DisposeAsync() => await _server.DisposeAsync();
 
     [Fact]
+    public async Task An_extender_is_asked_through_a_slow_link()
+    {
+        await using var link = SlowLink.To(new Uri(_server.Url));
+        _server.Responses["f"] = """{"NodeNames": ["b"]}""";
+        var extender = $"{{urlPrefix: '{link.Through(new Uri(_server.Url))}', {FilterByName}, httpTimeout: 1m}}";
+        using var world = new World(FakeExtender.Read(extender)).Nodes(Make.Node("a"), Make.Node("b"));
+
+        Assert.Equal("b", await world.ScheduleAsync(Make.Pod("p")));
+        Assert.NotEqual(0, link.SplitReplies);
+    }
+
+    [Fact]
     public async Task Each_filter_gets_the_nodes_that_are_left_and_ignorable_ones_come_last()
     {
         _server.Responses["f"] = """{"nodenames": ["b", "c"]}""";

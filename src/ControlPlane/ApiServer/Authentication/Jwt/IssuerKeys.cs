@@ -13,7 +13,9 @@ internal sealed class IssuerKeys(string issuer, ConfiguredServer discovery, Time
 {
     private const int MaxKeys = 100;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    /// <summary>For each request, as in Kubernetes.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 

@@ -136,6 +136,19 @@ public sealed class EncryptedStorageTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_plugin_is_used_through_a_slow_link()
+    {
+        await using var link = new SlowLink(new System.Net.Sockets.UnixDomainSocketEndPoint(_files["kms.sock"]),
+            new System.Net.Sockets.UnixDomainSocketEndPoint(_files["slow.sock"]));
+        string distant = Plugin.Replace("kms.sock", "slow.sock", StringComparison.Ordinal);
+
+        await CreateAsync(Server(distant), "default", "a");
+
+        Assert.Equal(1, (await LoadedAsync(Server(distant))).Snapshot().Items.Count);
+        Assert.NotEqual(0, link.SplitReplies);
+    }
+
+    [Fact]
     public async Task A_change_waits_for_its_key()
     {
         StorageParts reader = Server(Plugin);
