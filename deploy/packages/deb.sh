@@ -36,7 +36,9 @@ add_maintainer_scripts() { # tree
   local build script
   build=$(grep -E " usr/lib/$name/(lib|dotnet)/" "$1/DEBIAN/md5sums" | sha256sum | cut -c1-12)
   ln -sfn "builds/$build/lib/mk" "$1/usr/lib/$name/mk"
-  for script in postinst prerm postrm; do sed "s/@BUILD@/$build/" "$here/maintainer-script" | install /dev/stdin "$1/DEBIAN/$script"; done
+  for script in preinst postinst prerm postrm; do
+    sed "s/@BUILD@/$build/" "$here/maintainer-script" | install /dev/stdin "$1/DEBIAN/$script"
+  done
 }
 
 build_deb() { # architecture, folder
