@@ -1,6 +1,9 @@
 using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Hosting;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Machinery.Client.KubeConfigs;
 
@@ -23,10 +26,13 @@ public sealed class KubeconfigTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _api = await FakeApi.StartAsync();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var certificate = new CertificateRequest("CN=api", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddHours(-1), DateTimeOffset.UtcNow.AddDays(1));
+        _api = await FakeApi.StartAsync(listen => listen.UseHttps(certificate));
         _api.Handler = (http, _) => FakeApi.JsonAsync(http, "{}");
         Directory.CreateDirectory(Path.GetDirectoryName(Second)!);
-        await File.WriteAllTextAsync(First, $$"""{"clusters": [{"name": "c", "cluster": {"server": "127.0.0.1:{{_api.Port}}"} }]}""");
+        SaveCluster($"server: 'https://127.0.0.1:{_api.Port}', insecure-skip-tls-verify: true");
         SaveUser("token: secret");
         Environment.SetEnvironmentVariable("KUBECONFIG", $"{_folder}/missing::{First}:{Second}");
     }
@@ -56,6 +62,64 @@ public sealed class KubeconfigTests : IAsyncLifetime
         Assert.Equal(value, Headers[header]);
     }
 
+    /// <summary>The plugins would fail if they ran.</summary>
+    [Theory]
+    [InlineData("token: secret", "")]
+    [InlineData("tokenFile: token", "")]
+    [InlineData("username: ann, password: pw", "")]
+    [InlineData("as: ann", "--token=given")]
+    [InlineData("as: ann", "--username=ann --password=pw")]
+    [InlineData($"exec: {{command: 'false', {Plugin}}}", "")]
+    [InlineData("auth-provider: {name: oidc}", "")]
+    public async Task A_server_without_TLS_gets_no_credentials(string user, string option)
+    {
+        await using var plain = await FakeApi.StartAsync();
+        plain.Handler = _api.Handler;
+        SaveUser(user);
+        await File.WriteAllTextAsync(Path.Combine(_folder, "sub", "token"), "from-file\n");
+
+        Assert.Equal("", (await RunAsync($"get --raw / --as=bob --server=http://127.0.0.1:{plain.Port} {option}")).Error);
+        SaveCluster($"server: '127.0.0.1:{plain.Port}', insecure-skip-tls-verify: true");
+        Assert.Equal("", (await RunAsync($"get --raw / --as=bob {option}")).Error);
+
+        Assert.Equal(["bob", "bob"], plain.Requests.Select(request => request.Headers["Impersonate-User"]));
+        Assert.DoesNotContain(plain.Requests, request => request.Headers.ContainsKey("Authorization"));
+    }
+
+    [Fact]
+    public async Task A_redirect_does_not_take_the_token_elsewhere()
+    {
+        await using var other = await FakeApi.StartAsync();
+        _api.Handler = (http, _) =>
+        {
+            http.Response.Redirect($"http://127.0.0.1:{other.Port}/");
+            return Task.CompletedTask;
+        };
+
+        await RunAsync("get --raw /");
+
+        Assert.NotEmpty(_api.Requests);
+        Assert.DoesNotContain(other.Requests, request => request.Headers.ContainsKey("Authorization"));
+    }
+
+    [Fact]
+    public async Task A_cluster_with_an_authority_cannot_also_skip_verification()
+    {
+        SaveCluster($"server: 'https://127.0.0.1:{_api.Port}', insecure-skip-tls-verify: true, certificate-authority-data: YWJj");
+
+        Assert.Contains("with the insecure flag is not allowed", (await RunAsync("get --raw /")).Error, StringComparison.Ordinal);
+        Assert.Empty(_api.Requests);
+    }
+
+    [Fact]
+    public async Task Verbosity_masks_the_token()
+    {
+        var log = (await RunAsync("get --raw / -v 8 --token=secret-text")).Error;
+
+        Assert.Contains("Authorization: Bearer <masked>", log, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret-text", log, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_plugin_gets_its_arguments_and_the_cluster_and_is_run_again_after_a_401()
     {
@@ -73,8 +137,8 @@ public sealed class KubeconfigTests : IAsyncLifetime
         Assert.Equal("", (await RunAsync("cluster-info")).Error);
         Assert.Equal(["Bearer a b-c-1", "Bearer a b-c-2"], _api.Requests.Select(r => r.Headers["Authorization"]));
         var request = JsonNode.Parse(File.ReadLines(script + ".log").First())!;
-        Assert.Equal($$"""{"cluster":{"server":"127.0.0.1:{{_api.Port}}","config":null},"interactive":false}""",
-            request["spec"]!.ToJsonString());
+        var cluster = $$"""{"server":"https://127.0.0.1:{{_api.Port}}","insecure-skip-tls-verify":true,"config":null}""";
+        Assert.Equal($$"""{"cluster":{{cluster}},"interactive":false}""", request["spec"]!.ToJsonString());
     }
 
     [Theory]
@@ -97,9 +161,10 @@ public sealed class KubeconfigTests : IAsyncLifetime
     public async Task An_expired_ID_token_is_refreshed_and_stored()
     {
         static string Token(long expiry) => $"e30.{Base64Url.EncodeToString(Encoding.UTF8.GetBytes($"{{\"exp\":{expiry}}}"))}.c2ln";
-        var (issuer, fresh) = ($"http://127.0.0.1:{_api.Port}", Token(9_999_999_999));
+        await using var provider = await FakeApi.StartAsync();
+        var (issuer, fresh) = ($"http://127.0.0.1:{provider.Port}", Token(9_999_999_999));
         SaveUser($"auth-provider: {{name: oidc, config: {{idp-issuer-url: '{issuer}', id-token: {Token(1)}, refresh-token: old}}}}");
-        _api.Handler = (http, _) =>
+        provider.Handler = (http, _) =>
             FakeApi.JsonAsync(http, $$"""{"token_endpoint": "{{issuer}}/token", "id_token": "{{fresh}}", "refresh_token": "new"}""");
 
         Assert.Equal("", (await RunAsync("cluster-info")).Error);
@@ -148,10 +213,12 @@ public sealed class KubeconfigTests : IAsyncLifetime
         await File.WriteAllTextAsync(Path.Combine(_folder, "sub", "key"), "abc");
         const string View = "config view --minify -o jsonpath={.clusters[*].cluster.server},{.users[*].user}";
 
-        Assert.Equal($$"""127.0.0.1:{{_api.Port}},{"client-key":"key","token":"REDACTED"}""", (await RunAsync(View)).Output);
+        Assert.Equal($$"""https://127.0.0.1:{{_api.Port}},{"client-key":"key","token":"REDACTED"}""", (await RunAsync(View)).Output);
         Assert.EndsWith("""{"client-key-data":"YWJj","token":"secret"}""", (await RunAsync($"{View} --flatten")).Output,
             StringComparison.Ordinal);
     }
+
+    private void SaveCluster(string cluster) => File.WriteAllText(First, $"clusters: [{{name: c, cluster: {{{cluster}}} }}]");
 
     private void SaveUser(string user) => File.WriteAllText(Second, $$"""
         current-context: a

@@ -82,7 +82,6 @@ public sealed class ReadingVerbTests : SmallClusterTests
         Assert.Contains($"\"Response\" verb=\"GET\" url=\"http://127.0.0.1:{Api.Port}/api/v1/namespaces/default/configmaps/one\" status=\"200 OK\"",
             run.Error, StringComparison.Ordinal);
         Assert.Contains("log-level", run.Error, StringComparison.Ordinal);
-        Assert.Contains("Authorization: Bearer <masked>", run.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("secret-text", run.Error, StringComparison.Ordinal);
     }
 }

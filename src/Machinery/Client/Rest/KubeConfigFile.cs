@@ -35,9 +35,23 @@ public static class KubeConfigFile
         }
     }
 
-    /// <summary>The configuration for a cluster and a user. Credential plugins are left to the caller, who may start programs.</summary>
-    /// <exception cref="KubeConfigException">The address or an embedded certificate is malformed.</exception>
-    public static ClientConfig Resolve(KubeConfigCluster cluster, KubeConfigUser user) => new()
+    /// <summary>The configuration for a cluster and a user. As in client-go, a server without TLS gets no token and no password.
+    /// Credential plugins are left to the caller, who may start programs.</summary>
+    /// <exception cref="KubeConfigException">The address or an embedded certificate is malformed, or the cluster has an authority and
+    /// also turns verification off.</exception>
+    public static ClientConfig Resolve(KubeConfigCluster cluster, KubeConfigUser user)
+    {
+        var config = AsWritten(cluster, user);
+        if (config.Server.Scheme != Uri.UriSchemeHttps)
+            return config with { Token = null, TokenFile = null, Username = null, Password = null };
+
+        if (config.InsecureSkipTlsVerify && config.CertificateAuthority is not null)
+            throw new KubeConfigException("specifying a root certificates file with the insecure flag is not allowed");
+
+        return config;
+    }
+
+    private static ClientConfig AsWritten(KubeConfigCluster cluster, KubeConfigUser user) => new()
     {
         Server = Address(cluster),
         CertificateAuthority = Pem(cluster.CertificateAuthority, cluster.CertificateAuthorityData, "certificate-authority-data"),
@@ -57,13 +71,11 @@ public static class KubeConfigFile
         ImpersonateExtra = user.AsUserExtra,
     };
 
-    /// <summary>An address without a scheme uses TLS if the cluster says how to verify it.</summary>
+    /// <summary>As in client-go, an address without a scheme means HTTP, even if the cluster has an authority.</summary>
     private static Uri Address(KubeConfigCluster cluster)
     {
-        var usesTls = cluster.InsecureSkipTlsVerify == true
-            || (NonEmpty(cluster.CertificateAuthority) ?? NonEmpty(cluster.CertificateAuthorityData)) is not null;
         var server = cluster.Server ?? "";
-        if (!server.Contains("://", StringComparison.Ordinal)) server = $"{(usesTls ? "https" : "http")}://{server}";
+        if (!server.Contains("://", StringComparison.Ordinal)) server = $"http://{server}";
         return Uri.TryCreate(server, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"
             ? uri
             : throw new KubeConfigException($"\"{cluster.Server}\" is not a valid server address");

@@ -45,6 +45,11 @@ public sealed record ConnectionChoice
         var (cluster, user) = (Override(clusterFile?.Cluster(clusterName) ?? new()), Override(userFile?.User(userName) ?? new()));
         if ((Problem(cluster, clusterName) ?? Problem(user, userName, cluster)) is { } problem) throw new KubeConfigException(problem);
         var config = KubeConfigFile.Resolve(cluster, user);
+
+        // As in kubectl, no plugin runs for a server without TLS.
+        if (config.Server.Scheme != Uri.UriSchemeHttps)
+            user = user with { AuthProvider = null, Exec = null };
+
         var hasOwn = config is not { Token: null, TokenFile: null, Username: null, ClientCertificate: null };
         return config with
         {
