@@ -3,7 +3,7 @@ using static MiniKube.Testing.Host.Sandbox.SandboxPaths;
 
 namespace MiniKube.Testing.Host.Sandbox;
 
-/// <summary>For a system without namespaces: becomes a program that cannot delete, rename or overwrite anything below some paths of the
+/// <summary>For a system without namespaces: becomes a program that cannot delete, rename or write files below some paths of the
 /// machine. <c>DeletionGuard</c> of the library starts it.</summary>
 internal static class GuardCommand
 {
@@ -23,7 +23,7 @@ internal static class GuardCommand
         {
             // As with namespaces, the program can change the files of its working folder, unless that is the volume itself.
             var (guarded, working) = (Array.ConvertAll(words[..end], SandboxCalls.Resolve), Environment.CurrentDirectory);
-            SandboxCalls.DeleteOnlyBelow(Beside("/", guarded).Append(own), guarded.Any(path => IsInside(path, working)) ? null : working);
+            SandboxCalls.ChangeOnlyBelow(Beside("/", guarded).Append(own), guarded.Any(path => IsInside(path, working)) ? null : working);
             SandboxCalls.Become(words[(end + 1)..], [.. variables]);
         }
         catch (IOException e)

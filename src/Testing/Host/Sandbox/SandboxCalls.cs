@@ -15,9 +15,9 @@ internal static partial class SandboxCalls
     private const nuint SingleBind = 0x1000, RemountReadOnly = 0x1021, NoSetUidOrDevices = 0x6, NoExecution = 0x8;
     private const int Lazily = 2, NoNewPrivileges = 38, PathOnly = 0x200000, CloseOnExecute = 0x80000;
 
-    // Landlock: its system calls, and the rights to delete files and folders, to move them to another folder, and to truncate a file.
+    // Landlock: its system calls, and the rights to delete files and folders, to move them, and to create, write and truncate a file.
     private const nint CreateRuleset = 444, AddRule = 445, RestrictSelf = 446;
-    private const ulong Removal = 0x30, Refer = 0x2000, Truncation = 0x4000;
+    private const ulong Removal = 0x30, Refer = 0x2000, Writing = 0x4102;
 
     /// <summary>Whether this is the first process of its namespace. Otherwise, <see cref="SignalAll"/> would reach all of a user's.
     /// </summary>
@@ -66,18 +66,17 @@ internal static partial class SandboxCalls
         return Mount("overlay", target, "overlay", 0, $"{options},userxattr") == 0 || Mount("overlay", target, "overlay", 0, options) == 0;
     }
 
-    /// <summary>From now on, the calling thread and its programs can delete and rename only in these folders, which needs Linux 5.19.
-    /// With Linux 6.2, the same holds for replacing the content of a file that exists.</summary>
-    /// <param name="overwritable">One more folder in which that content can be replaced.</param>
-    public static void DeleteOnlyBelow(IEnumerable<string> folders, string? overwritable)
+    /// <summary>From now on, the calling thread and its programs can write, delete and rename only in these folders. It needs Linux 6.2.
+    /// </summary>
+    /// <param name="writable">One more folder in which files can be created and written.</param>
+    public static void ChangeOnlyBelow(IEnumerable<string> folders, string? writable)
     {
-        var rights = Removal | Truncation;
+        const ulong rights = Removal | Writing;
         var rules = (int)Call(CreateRuleset, [rights | Refer], sizeof(ulong), 0);
-        if (rules < 0) rules = (int)Call(CreateRuleset, [(rights = Removal) | Refer], sizeof(ulong), 0);
         Check(rules, "create a Landlock ruleset");
         Allow("/", Refer);
         foreach (var folder in folders) Allow(folder, rights);
-        if (overwritable is not null && rights != Removal) Allow(overwritable, Truncation);
+        if (writable is not null) Allow(writable, Writing);
         if (Call(RestrictSelf, rules, 0, null, 0) == 0) return;
         Check(ProcessControl(NoNewPrivileges, 1, 0, 0, 0), "give up new privileges");
         Check((int)Call(RestrictSelf, rules, 0, null, 0), "apply a Landlock ruleset");

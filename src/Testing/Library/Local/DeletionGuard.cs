@@ -4,11 +4,9 @@ using MiniKube.Testing.Connecting;
 
 namespace MiniKube.Testing.Local;
 
-/// <summary>Without namespaces, a mount path in a program's code leads to the machine's files. This keeps the program from deleting and
-/// overwriting them where the kernel has Landlock, through the host's <c>GuardCommand</c>. Elsewhere, it refuses a project below one.
-/// </summary>
-/// <remarks>Other writes stay allowed, because Landlock cannot tell a program's own temporary files from those that were there before.
-/// </remarks>
+/// <summary>Without namespaces, a mount path in a program's code leads to the machine's files. This keeps the program from changing
+/// them where the kernel has Landlock, through the host's <c>GuardCommand</c>. Elsewhere, it refuses to start the program.</summary>
+/// <remarks>New files are refused too, because Landlock cannot tell a program's own files from those that were there before.</remarks>
 internal sealed class DeletionGuard(PodFolder folder, PodContainer container)
 {
     public const string CertificateFolder = "/tmp/k8s-webhook-server";
@@ -22,32 +20,25 @@ internal sealed class DeletionGuard(PodFolder folder, PodContainer container)
     private readonly string[] _paths =
         [.. container.Mounts.Select(mount => mount.Path).Where(path => Path.Exists(path) && !PodCommand.IsInside(path, CertificateFolder))];
 
-    /// <summary>Null if no file of the machine is at risk.</summary>
+    /// <summary>Null if the pod's mount paths do not exist on the machine.</summary>
     public string? Warning => _paths.Length == 0 ? null
         : $"The pod's volumes cannot hide the machine's {string.Join(", ", _paths)}, because there are no namespaces. "
-        + "If the program's code names such a path, it " + (Host.Value is null
-            ? "can overwrite and delete your files there."
-            : "writes to the machine. It is not allowed to delete or rename files there, nor with Linux 6.2 to replace their content.");
+        + "If the program's code names such a path, it is not allowed to create, change or delete files there.";
 
-    /// <exception cref="TestClusterException">Nothing would keep the program from deleting the user's project.</exception>
-    public void RequireSafe(string workingFolder)
+    /// <param name="namespaces">Says why there are none.</param>
+    /// <exception cref="TestClusterException">Nothing would keep the program from deleting the user's files.</exception>
+    public void RequireSafe(Namespaces namespaces)
     {
-        if (_paths.Length > 0 && Host.Value is null) RequireOutside(_paths, workingFolder);
+        if (_paths.Length == 0 || namespaces.FindGuard() is not null)
+            return;
+
+        throw new TestClusterException($"The pod has a volume at {string.Join(", ", _paths)}, which this machine has too. If the program "
+            + "cleared that volume, it would delete your files. Choose a mountPath that this machine does not have. "
+            + namespaces.WhyNot);
     }
 
-    /// <inheritdoc cref="RequireSafe"/>
-    internal static void RequireOutside(IEnumerable<string> mountPaths, string workingFolder)
-    {
-        // On macOS, /tmp is a link.
-        bool Holds(string path) => PodCommand.IsInside(workingFolder, path)
-            || (Directory.ResolveLinkTarget(path, returnFinalTarget: true) is { } real
-                && PodCommand.IsInside(workingFolder, real.FullName));
-        if (mountPaths.FirstOrDefault(Holds) is { } around)
-        {
-            throw new TestClusterException($"The working folder {workingFolder} is below the pod's volume at {around}, which this system "
-                + "cannot hide. If the program cleared that volume, it would delete your project. Move the project, or change the mountPath.");
-        }
-    }
+    /// <summary>The host that can guard a program, or null if this system cannot.</summary>
+    public static string? FindHost() => Host.Value;
 
     public ProcessStartInfo Around(ProcessStartInfo program)
     {

@@ -94,7 +94,7 @@ internal sealed partial class LocalPod
         if (!HasOwnPaths)
         {
             _guard = new DeletionGuard(_folder, Container);
-            _guard.RequireSafe(ProgramFile.WorkingFolder(_program));
+            _guard.RequireSafe(_namespaces);
             SayWhatToSet();
             _sandbox = new PlainSandbox(_folder.Root);
             return;

@@ -15,6 +15,9 @@ internal sealed record Namespaces(string[] Launcher, string Host, string? WhyNot
     /// <summary>The first use finds out by trying.</summary>
     public static Namespaces OfThisSystem => Found.Value;
 
+    /// <summary>Returns the host that protects the machine's files if there are no namespaces, or null.</summary>
+    public Func<string?> FindGuard { get; init; } = DeletionGuard.FindHost;
+
     public static Namespaces None(string reason) => new([], "", $"This system gives a program no paths and ports of its own: {reason}.");
 
     public ProcessStartInfo Command(params string[] arguments)

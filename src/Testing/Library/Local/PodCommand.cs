@@ -60,7 +60,15 @@ internal sealed partial class PodCommand(LocalProgram program, PodFolder folder,
     /// <summary>Replaces the home folder by one that links to all its entries except <c>.kube</c>.</summary>
     private void ReplaceHome(IDictionary<string, string?> variables)
     {
-        if (OperatingSystem.IsWindows() || HomeWithKubeconfig is not { } home || variables["HOME"] != home) return;
+        if (OperatingSystem.IsWindows())
+        {
+            // Links need a privilege there, so the folder has only the pod's kubeconfig.
+            if (File.Exists(Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".kube", "config")))
+                variables["HOME"] = variables["USERPROFILE"] = folder.Home;
+            return;
+        }
+
+        if (HomeWithKubeconfig is not { } home || variables["HOME"] != home) return;
         foreach (var entry in Directory.EnumerateFileSystemEntries(home))
         {
             if (Path.Combine(folder.Home, Path.GetFileName(entry)) is var link && !Path.Exists(link)) File.CreateSymbolicLink(link, entry);

@@ -59,10 +59,11 @@ public abstract class LocalVolumeSuite : IClassFixture<BareCluster>, IDisposable
             .Order(StringComparer.Ordinal),
     ];
 
-    private protected Task<LocalPod> OpenAsync(LocalProgram program)
+    private protected Task<LocalPod> OpenAsync(LocalProgram program, Namespaces? system = null)
     {
         if (_hasNamespaces) Assert.Null(LocalPod.WhyOneAtATime(program));
-        var settings = new PodSettings { Namespaces = _hasNamespaces ? null : Namespaces.None("a test"), Notice = Notices.Enqueue };
+        else system ??= Namespaces.None("a test");
+        var settings = new PodSettings { Namespaces = system, Notice = Notices.Enqueue };
         return LocalPod.OpenAsync(_shared.Cluster.Api, program, settings, _patience.Token);
     }
 

@@ -16,6 +16,7 @@ public sealed class LocalVolumeTests(BareCluster shared) : LocalVolumeSuite(shar
     {
         var program = await InstallAsync("TOP/ci TOP/absent", "./op", """
             rm -rf "$TOP"/ci/* 2>&-; mv "$TOP/ci/neighbour" "$TOP/moved" 2>&-; (echo lost >"$TOP/ci/neighbour/notes") 2>&-
+            (echo lost 1<>"$TOP/ci/neighbour/notes") 2>&-; (echo lost >>"$TOP/ci/neighbour/notes") 2>&-; (: >"$TOP/ci/new") 2>&-
             cat work; cd "$TMPDIR" && mkdir own && touch file && mv file own && rm -r own
             """);
         var before = Files();
@@ -30,10 +31,14 @@ public sealed class LocalVolumeTests(BareCluster shared) : LocalVolumeSuite(shar
     }
 
     [Fact]
-    public void Without_any_protection_a_project_below_a_mount_path_is_refused()
+    public async Task Without_any_protection_a_mount_path_that_the_machine_has_is_refused()
     {
-        DeletionGuard.RequireOutside([$"{Top}/ci/neighbour"], Project);
-        Assert.All((string[])[$"{Top}/ci", $"{Top}/link"], path => Assert.Contains($"volume at {path},",
-            Assert.Throws<TestClusterException>(() => DeletionGuard.RequireOutside([path], Project)).Message, StringComparison.Ordinal));
+        var unprotected = Namespaces.None("a test") with { FindGuard = () => null };
+        await using var elsewhere = await OpenAsync(await InstallAsync("TOP/absent", "./op", ":"), unprotected);
+
+        var program = await InstallAsync("TOP/ci/neighbour", "./op", ":");
+        var refusal = await Assert.ThrowsAsync<TestClusterException>(() => OpenAsync(program, unprotected));
+
+        Assert.Contains($"volume at {Top}/ci/neighbour,", refusal.Message, StringComparison.Ordinal);
     }
 }
