@@ -111,6 +111,12 @@ public sealed class LocalCluster
     /// <summary>A client with the administrator's identity. The caller disposes it.</summary>
     public KubeClient Connect() => KubeClient.FromKubeConfig(Paths.AdminKubeconfig);
 
+    /// <summary>For the requests of a start or a change, which wait for a slow or unavailable API until <see cref="Timeout"/>.</summary>
+    public KubeClientOptions PatientOptions => new KubeClientOptions().Patiently(Timeout);
+
+    /// <summary>Like <see cref="Connect"/>, with <see cref="PatientOptions"/>.</summary>
+    public KubeClient ConnectPatiently() => KubeClient.FromKubeConfig(Paths.AdminKubeconfig, PatientOptions);
+
     /// <summary>A client with the identity of this machine's node, which workers have too. The caller disposes it.</summary>
     public KubeClient ConnectAsNode(KubeClientOptions? options = null) =>
         KubeClient.FromKubeConfig(Paths.Kubeconfig($"kubelet-{Spec.NodeName(1)}"), options);

@@ -58,6 +58,19 @@ public sealed class AddonReadinessTests : IDisposable
             () => Pod("mk-metrics").Replace("2020-01-01T00:00:00", $"{DateTime.UtcNow:s}", StringComparison.Ordinal), TimeSpan.Zero));
     }
 
+    [Fact]
+    public async Task Pods_that_keep_getting_further_may_take_longer_than_the_timeout()
+    {
+        var time = new SteppedTime();
+        Assert.Empty(await WaitAsync(() =>
+        {
+            time.Skip(LocalCluster.DefaultTimeout * 0.9);
+            var reached = string.Concat(Enumerable.Repeat("""{"type": "Step", "status": "True"}, """, ++_looks));
+            return _looks > 3 ? Pod("mk-metrics")
+                : Pod("mk-metrics", state: "{}").Replace("\"conditions\": [", "\"conditions\": [" + reached, StringComparison.Ordinal);
+        }, time: time));
+    }
+
     private static string Pod(string program, string node = "m1", string state = Running, int restarts = 0) => $$$"""
         {"metadata": {"name": "{{{program}}}", "uid": "1"},
          "spec": {"nodeName": "{{{node}}}", "containers": [{"name": "main", "image": "ours", "command": ["{{{program}}}"]}]},
@@ -65,7 +78,7 @@ public sealed class AddonReadinessTests : IDisposable
            [{"name": "main", "state": {{{state}}}, "restartCount": {{{restarts}}}, "containerID": "containerd://{{{program}}}"}]}}
         """;
 
-    private async Task<IReadOnlyList<string>> WaitAsync(Func<string> metrics, TimeSpan? timeout = null)
+    private async Task<IReadOnlyList<string>> WaitAsync(Func<string> metrics, TimeSpan? timeout = null, TimeProvider? time = null)
     {
         await using var api = await FakeApi.StartAsync();
         api.Handler = (http, _) =>
@@ -74,8 +87,20 @@ public sealed class AddonReadinessTests : IDisposable
             return FakeApi.JsonAsync(http, $$"""{"items": [{{Pod("mk-dns")}}, {{Pod("mk-local-provisioner")}}, {{metrics()}}]}""");
         };
         await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri($"http://127.0.0.1:{api.Port}") });
-        var time = TimeProvider.System;
+        time ??= TimeProvider.System;
         var cluster = new LocalCluster(MachineFolderFixture.Spec, _paths, time) { Timeout = timeout ?? LocalCluster.DefaultTimeout };
         return await new AddonReadiness(cluster, client, "ours", time) { Patience = TimeSpan.Zero }.WaitAsync(CancellationToken.None);
+    }
+
+    /// <summary>Has real timers, and timestamps that only the test advances.</summary>
+    private sealed class SteppedTime : TimeProvider
+    {
+        private long _ticks;
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public void Skip(TimeSpan span) => Interlocked.Add(ref _ticks, span.Ticks);
+
+        public override long GetTimestamp() => Interlocked.Read(ref _ticks);
     }
 }

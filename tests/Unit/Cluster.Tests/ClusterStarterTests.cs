@@ -30,7 +30,32 @@ public sealed class ClusterStarterTests : IDisposable
     {
         var applied = await AppliedWithoutNodesAsync(isNew: false);
         Assert.Contains("mk-mirror-pods", applied);
-        Assert.Equal(Objects.Select(o => (string?)o["metadata"]!["name"]), applied);
+        Assert.Equal(Objects.Select(o => (string?)o["metadata"]!["name"]).Order(), applied.Order());
+    }
+
+    /// <summary>The server answers only when it has all writes that can share a sync, so writes in a row would never end.</summary>
+    [Fact]
+    public async Task The_objects_of_an_add_on_are_written_together_and_before_its_workload()
+    {
+        await using var api = await ServeAsync();
+        var (serve, arrived) = (api.Handler, 0);
+        var together = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var others = AddonManifest.Read("dns", Image, "/volumes").Count(o => (string?)o["kind"] != "Deployment");
+        api.Handler = async (http, body) =>
+        {
+            if (http.Request.Method == "PATCH")
+            {
+                if (Interlocked.Increment(ref arrived) == others) together.SetResult();
+                await together.Task;
+            }
+
+            await serve(http, body);
+        };
+        await using var client = Local.Connect();
+        var installer = new AddonInstaller(client, Image, "/volumes", TimeProvider.System) { Names = ["dns"], TimeLimit = TimeSpan.Zero };
+
+        Assert.Empty(await installer.ApplyAsync(CancellationToken.None));
+        Assert.Equal("Deployment", (string?)JsonNode.Parse(api.Requests.Last(r => r.Method == "PATCH").Body)!["kind"]);
     }
 
     [Fact]
@@ -47,7 +72,7 @@ public sealed class ClusterStarterTests : IDisposable
 
         var policies = Objects.Where(o => $"{o["kind"]}".Contains("AdmissionPolicy", StringComparison.Ordinal));
         Assert.Contains("mk-mirror-pods", Applied(api));
-        Assert.Equal(policies.Select(o => (string?)o["metadata"]!["name"]), Applied(api));
+        Assert.Equal(policies.Select(o => (string?)o["metadata"]!["name"]).Order(), Applied(api).Order());
     }
 
     [Theory]

@@ -13,11 +13,10 @@ namespace MiniKube.Cli.Mk.StoreAccess;
 public sealed class StoreMembership(IEnumerable<string> endpoints, ClusterPaths paths, TimeProvider time)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(15);
 
     private readonly MemberSurvey _survey = new(StoreTarget.Of(paths, [.. endpoints.Select(url => new StoreEndpoint(url, url))]));
 
-    /// <summary>How long a change waits for a leader, or for another change.</summary>
+    /// <summary>How long a change waits for a leader, for another change, or for a slow disk.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>How long a learner may take to start and catch up.</summary>
@@ -135,7 +134,7 @@ public sealed class StoreMembership(IEnumerable<string> endpoints, ClusterPaths 
         CancellationToken cancellationToken)
     {
         using var store = await _survey.Target.OpenAsync(new StoreEndpoint(member.Name, member.ClientUrl!), cancellationToken);
-        await call(store, new CallOptions(deadline: DateTime.UtcNow + CallTimeout, cancellationToken: cancellationToken));
+        await call(store, new CallOptions(deadline: DateTime.UtcNow + Timeout, cancellationToken: cancellationToken));
     }
 
     /// <param name="attempt">Gets the current members and their leader. Returns null when it is done, or else what it waits for.</param>

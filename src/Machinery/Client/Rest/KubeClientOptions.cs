@@ -52,6 +52,14 @@ public sealed record KubeClientOptions
     /// <summary>Whether connections, retries and compression are those of client-go, and not the quick ones for a local network.</summary>
     internal bool IsLikeKubectl { get; init; }
 
+    /// <summary>Whether requests are repeated until <see cref="Timeout"/> while the server is unavailable.</summary>
+    internal bool IsPatient { get; init; }
+
+    /// <summary>For a command that has a time limit of its own. A request waits that long for its response. Within that time, it is
+    /// repeated after a broken connection, a 503 or a 504, although a write may have been applied. So the caller must accept that a
+    /// create finds its own object.</summary>
+    public KubeClientOptions Patiently(TimeSpan timeout) => this with { IsPatient = true, Timeout = timeout };
+
     /// <summary>For a client that must reach any cluster that kubectl reaches. Like kubectl, it has no <see cref="Timeout"/>.</summary>
     public KubeClientOptions LikeKubectl() =>
         this with { IsLikeKubectl = true, Timeout = System.Threading.Timeout.InfiniteTimeSpan, PingInterval = TimeSpan.FromSeconds(30) };

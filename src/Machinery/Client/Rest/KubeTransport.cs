@@ -15,6 +15,7 @@ internal sealed class KubeTransport : IDisposable
     /// <summary>URLs can contain user-supplied names, and the server closes the connection if a header exceeds 32 KiB.</summary>
     private const int LongestUrl = 32_000;
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PatientPause = TimeSpan.FromMilliseconds(500);
     private readonly KubeClientOptions _options;
     private readonly RequestIdentity _identity;
     private readonly CredentialSource? _credentials;
@@ -71,6 +72,7 @@ internal sealed class KubeTransport : IDisposable
     {
         if (request.PathAndQuery.Length > LongestUrl) return new HttpResponseMessage(HttpStatusCode.RequestUriTooLong);
         var right = IsRead(request.Method) ? null : _options.WriteRight?.Invoke();
+        var began = _options.TimeProvider.GetTimestamp();
         for (var attempt = 1; ; attempt++)
         {
             TimeSpan delay;
@@ -85,14 +87,21 @@ internal sealed class KubeTransport : IDisposable
             try
             {
                 var response = await ConnectedAsync(request, right, cancellationToken);
-                if (attempt >= (_options.IsLikeKubectl ? KubectlTries : QuickTries) || RetryAfter(response) is not { } wait)
-                    return response;
-                (delay, reason) = (wait, $"{(int)response.StatusCode}");
+                var wait = attempt < (_options.IsLikeKubectl ? KubectlTries : QuickTries) ? RetryAfter(response) : null;
+                if (response.StatusCode is HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout && HasPatience(began))
+                    wait ??= PatientPause;
+                if (wait is null) return response;
+                (delay, reason) = (wait.Value, $"{(int)response.StatusCode}");
                 response.Dispose();
             }
             catch (HttpRequestException e) when (attempt < QuickTries && MayRepeat(request.Method, e) && !HasWaitedLong(e))
             {
                 delay = TimeSpan.FromMilliseconds(Math.Min(25 << attempt, 800) * (0.75 + (Random.Shared.NextDouble() / 2)));
+                reason = ConnectionErrors.Describe(e);
+            }
+            catch (HttpRequestException e) when (IsTemporary(e) && HasPatience(began))
+            {
+                delay = PatientPause;
                 reason = ConnectionErrors.Describe(e);
             }
 
@@ -155,13 +164,20 @@ internal sealed class KubeTransport : IDisposable
     private static bool IsRead(HttpMethod method) => method == HttpMethod.Get || method == HttpMethod.Head;
 
     // A request that was not sent can always be repeated. One that may have arrived can be repeated only if it is idempotent.
-    private static bool MayRepeat(HttpMethod method, HttpRequestException error)
+    private static bool MayRepeat(HttpMethod method, HttpRequestException error) =>
+        IsTemporary(error) && (ConnectionErrors.NothingSent(error) || IsRead(method) || method == HttpMethod.Put
+            || method == HttpMethod.Delete);
+
+    private static bool IsTemporary(HttpRequestException error)
     {
         if (error is WriteRightLostException or { HttpRequestError: HttpRequestError.UserAuthenticationError }) return false;
         if (ConnectionErrors.NothingSent(error)) return true;
-        if (error.HttpRequestError is HttpRequestError.SecureConnectionError or HttpRequestError.ConfigurationLimitExceeded) return false;
-        return IsRead(method) || method == HttpMethod.Put || method == HttpMethod.Delete;
+        return error.HttpRequestError is not (HttpRequestError.SecureConnectionError or HttpRequestError.ConfigurationLimitExceeded);
     }
+
+    /// <summary>Ends before the timeout does, so that the caller gets the reason of the last failure.</summary>
+    private bool HasPatience(long began) =>
+        _options.IsPatient && _options.TimeProvider.GetElapsedTime(began) + (2 * PatientPause) < _options.Timeout;
 
     /// <summary>client-go gives up after one attempt to connect that has timed out.</summary>
     private bool HasWaitedLong(HttpRequestException error) => _options.IsLikeKubectl

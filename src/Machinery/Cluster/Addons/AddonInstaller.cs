@@ -84,8 +84,8 @@ public sealed class AddonInstaller(KubeClient client, ProgramImage image, string
     {
         var resources = await new ApiDiscovery(client).ReadAsync(cancellationToken).ConfigureAwait(false);
         var policies = OwnManifests.Where(m => (string?)m["apiVersion"] == "admissionregistration.k8s.io/v1");
-        foreach (var policy in await ReadAsync(policies, resources, cancellationToken).ConfigureAwait(false))
-            await WriteAsync("policies", policy, cancellationToken).ConfigureAwait(false);
+        var objects = await ReadAsync(policies, resources, cancellationToken).ConfigureAwait(false);
+        await WriteAsync("policies", objects, cancellationToken).ConfigureAwait(false);
         return [];
     }, cancellationToken);
 
@@ -163,7 +163,7 @@ public sealed class AddonInstaller(KubeClient client, ProgramImage image, string
     {
         if (!plan.IsOurs) _notOurs.Add(addon);
         if (plan.Notice is { } notice) Notify(addon, notice);
-        foreach (var item in plan.Apply) await WriteAsync(addon, item, cancellationToken).ConfigureAwait(false);
+        await WriteAsync(addon, plan.Apply, cancellationToken).ConfigureAwait(false);
         foreach (var item in plan.Delete) await SendAsync(HttpMethod.Delete, item.Path, cancellationToken).ConfigureAwait(false);
     }
 
@@ -172,6 +172,14 @@ public sealed class AddonInstaller(KubeClient client, ProgramImage image, string
     {
         var response = await client.Raw.SendAsync(method, path, null, null, "application/json", cancellationToken).ConfigureAwait(false);
         return response.Status == HttpStatusCode.NotFound ? null : JsonNode.Parse(response.EnsureSuccess().Body)!.AsObject();
+    }
+
+    /// <summary>Writes objects together, so that the store syncs them together. Workloads come afterwards, because their pods need the
+    /// other objects. So does the Secret of a token, which would be deleted without its ServiceAccount.</summary>
+    private async Task WriteAsync(string addon, IReadOnlyList<AddonObject> items, CancellationToken cancellationToken)
+    {
+        foreach (var stage in items.GroupBy(item => item.IsWorkload || item.Kind == "Secret").OrderBy(stage => stage.Key))
+            await Task.WhenAll(stage.Select(item => WriteAsync(addon, item, cancellationToken))).ConfigureAwait(false);
     }
 
     private async Task WriteAsync(string addon, AddonObject item, CancellationToken cancellationToken)
@@ -186,7 +194,7 @@ public sealed class AddonInstaller(KubeClient client, ProgramImage image, string
         catch (StatusException e) when (e.Code == 422 && (item.Live is not null || item.Kind == "Service"))
         {
             // The user's fields do not fit ours, or a Service in another namespace has the address.
-            _notOurs.Add(addon);
+            lock (_notOurs) _notOurs.Add(addon);
             Notify(addon, $"{item.Kind} {item.Name} is left alone, because it conflicts with your changes: {e.Message}");
         }
         catch (StatusException e) when (!IsTemporary(e))

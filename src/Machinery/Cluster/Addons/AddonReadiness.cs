@@ -30,19 +30,25 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
     private readonly Dictionary<string, int> _restartsBefore = [];
     private bool _isFirstLook = true;
 
+    /// <summary>The most pods and true conditions of pods that were seen at one time.</summary>
+    private int _progress;
+
     /// <summary>How long to wait for a pod that is not on these nodes. Its machine may be off, or all nodes may be cordoned.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The add-ons that are disabled or replaced.</summary>
     public IEnumerable<string> Skipped { get; init; } = [];
 
+    /// <summary>The time limits start again whenever the pods get further. On a slow disk, each of their steps takes many syncs.</summary>
     /// <returns>What does not work for a reason outside these nodes; empty if everything works.</returns>
     /// <exception cref="ClusterException">A pod on these nodes keeps crashing, or is not ready in time.</exception>
     public async Task<IReadOnlyList<string>> WaitAsync(CancellationToken cancellationToken)
     {
         for (long begin = time.GetTimestamp(), ownReadyAt = begin; ;)
         {
+            var progressBefore = _progress;
             var (own, others) = await LookAsync(cancellationToken).ConfigureAwait(false);
+            if (_progress > progressBefore) begin = ownReadyAt = time.GetTimestamp();
             var isLate = time.GetElapsedTime(begin) > cluster.Timeout;
             if (own is null && (others.Count == 0 || isLate || time.GetElapsedTime(ownReadyAt) >= Patience)) return others;
             if (isLate)
@@ -62,6 +68,7 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
                     && !Addon.All.Any(a => a.Program == AddonObject.ProgramOf(first) && Skipped.Contains(a.Name))).ToList();
             foreach (var pod in pods.Where(IsOwn)) await RequireNoCrashesAsync(pod, cancellationToken).ConfigureAwait(false);
             _isFirstLook = false;
+            _progress = Math.Max(_progress, pods.Sum(pod => 1 + (pod.Status?.Conditions?.Count(c => c.Status == "True") ?? 0)));
             return (pods.Where(pod => IsOwn(pod) && !Works(pod)).Select(Describe).FirstOrDefault(),
                 [.. pods.Where(pod => !IsOwn(pod) && IsCrashing(pod)).Select(Describe), .. Absent(pods)]);
         }

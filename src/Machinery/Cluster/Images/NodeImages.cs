@@ -119,13 +119,15 @@ public static class NodeImages
 
     private static async Task WaitForSocketAsync(string socket, TimeProvider time, CancellationToken cancellationToken)
     {
-        for (var attempt = 0; ; attempt++)
+        var begin = time.GetTimestamp();
+        while (true)
         {
             var version =
                 await Tool.RunAsync("ctr", ["-a", socket, "--connect-timeout", "2s", "version"],
                     cancellationToken: cancellationToken).ConfigureAwait(false);
             if (version.ExitCode == 0) return;
-            if (attempt == 60) throw new ClusterException($"containerd does not respond at {socket}: {version.Error.Trim()}");
+            if (time.GetElapsedTime(begin) > LocalCluster.DefaultTimeout)
+                throw new ClusterException($"containerd does not respond at {socket}: {version.Error.Trim()}");
             await Task.Delay(TimeSpan.FromMilliseconds(250), time, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -21,10 +21,20 @@ public sealed class ClusterDiscovery(Uri server, JoinToken token, TimeProvider t
     /// <summary>Certificates are valid from five minutes before they are issued, and Leases are compared with the clock.</summary>
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(1);
 
-    /// <summary>A token that was created a moment ago may not have reached the signer and every API server.</summary>
-    private static readonly TimeSpan NewTokenDelay = TimeSpan.FromSeconds(3);
+    /// <summary>A token that was created a moment ago may not have reached the signer and every API server. Each member of the store
+    /// first syncs it to its disk.</summary>
+    private static readonly TimeSpan NewTokenDelay = TimeSpan.FromSeconds(10);
 
-    private static readonly KubeClientOptions Options = new() { UserAgent = "mk", MaxResponseBytes = 1 << 20 };
+    /// <summary>How long each request waits for a server that is slow or unavailable. Null does not wait for an unavailable one.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    private KubeClientOptions Options => OptionsFor(Timeout) with { MaxResponseBytes = 1 << 20 };
+
+    internal static KubeClientOptions OptionsFor(TimeSpan? timeout)
+    {
+        var options = new KubeClientOptions { UserAgent = "mk" };
+        return timeout is null ? options : options.Patiently(timeout.Value);
+    }
 
     /// <param name="address"><c>HOST</c>, <c>HOST:PORT</c>, or the same after <c>https://</c>.</param>
     /// <exception cref="ClusterException">It is none of these.</exception>
@@ -62,8 +72,7 @@ public sealed class ClusterDiscovery(Uri server, JoinToken token, TimeProvider t
     /// <returns>Null if the server has none.</returns>
     private async Task<IReadOnlyDictionary<string, string>?> ReadInfoAsync(CancellationToken cancellationToken)
     {
-        await using var anonymous = KubeClient.FromConfig(new ClientConfig { Server = server, InsecureSkipTlsVerify = true },
-            Options with { Timeout = TimeSpan.FromSeconds(15) });
+        await using var anonymous = KubeClient.FromConfig(new ClientConfig { Server = server, InsecureSkipTlsVerify = true }, Options);
         try
         {
             var response = await anonymous.Raw.SendAsync(HttpMethod.Get, "/api/v1/namespaces/kube-public/configmaps/cluster-info",
@@ -100,7 +109,7 @@ public sealed class ClusterDiscovery(Uri server, JoinToken token, TimeProvider t
         try
         {
             var record = await ClusterRecord.FindAsync(client, cancellationToken).ConfigureAwait(false) ?? throw NotOurs();
-            return new DiscoveredCluster(config, authority, record, token);
+            return new DiscoveredCluster(config, authority, record, token) { Timeout = Timeout };
         }
         catch (StatusException e) when (e.IsUnauthorized || e.IsForbidden)
         {
@@ -166,8 +175,11 @@ public sealed class DiscoveredCluster(ClientConfig config, string authority, Clu
 
     public ClusterRecord Record => record;
 
+    /// <inheritdoc cref="ClusterDiscovery.Timeout"/>
+    internal TimeSpan? Timeout { get; init; }
+
     /// <summary>A client with the token. The caller disposes it.</summary>
-    public KubeClient Connect() => KubeClient.FromConfig(config, new KubeClientOptions { UserAgent = "mk" });
+    public KubeClient Connect() => KubeClient.FromConfig(config, ClusterDiscovery.OptionsFor(Timeout));
 
     /// <summary>The sealed keys that the token's <see cref="JoinToken.Key"/> opens.</summary>
     /// <exception cref="ClusterException">The token is a worker's.</exception>

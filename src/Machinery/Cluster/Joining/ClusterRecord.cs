@@ -127,13 +127,17 @@ public sealed record ClusterRecord(ClusterSettings Settings, IReadOnlyList<Contr
         {
             var data = ControlPlaneList.Load(paths).Machines.ToDictionary(m => MachinePrefix + m.Name, m => m.Address);
             (data[item], data[SettingsItem]) = (address, ClusterSettings.Of(spec, paths).ToJson());
-            await admin.Resource<ConfigMap>().CreateAsync(new ConfigMap
+            var map = await admin.CreateOrGetAsync(new ConfigMap
             {
                 ApiVersion = "v1",
                 Kind = "ConfigMap",
                 Metadata = new ObjectMeta { Name = Name, Namespace = Namespace },
                 Data = data,
             }, cancellationToken).ConfigureAwait(false);
+
+            // Another machine may have created it first.
+            if (map.Data?.GetValueOrDefault(item) != address)
+                await PatchAsync(admin, item, address, cancellationToken).ConfigureAwait(false);
         }
     }
 

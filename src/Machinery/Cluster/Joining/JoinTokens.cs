@@ -33,8 +33,8 @@ public sealed partial class JoinTokens(KubeClient admin, ClusterPaths paths, Tim
         var authority = await File.ReadAllTextAsync(paths.PkiFile("ca.crt"), cancellationToken).ConfigureAwait(false);
         var token = JoinToken.Create(authority, isForControlPlane);
         var keys = token.Key is { } key ? ClusterKeys.Seal(paths, key) : null;
-        var secret = await admin.Resource<Secret>()
-            .CreateAsync(SecretOf(token, time.GetUtcNow() + lifetime, description), cancellationToken).ConfigureAwait(false);
+        var secret = await admin.CreateOrGetAsync(SecretOf(token, time.GetUtcNow() + lifetime, description), cancellationToken)
+            .ConfigureAwait(false);
         if (keys is not null) await ShareKeysAsync(token.Id, secret, keys, cancellationToken).ConfigureAwait(false);
         return token;
     }
@@ -105,7 +105,7 @@ public sealed partial class JoinTokens(KubeClient admin, ClusterPaths paths, Tim
             OwnerReferences = [new OwnerReference { ApiVersion = "v1", Kind = "Secret", Name = owner.Name, Uid = owner.Uid }],
         };
         return Task.WhenAll(
-            admin.Resource<Secret>().CreateAsync(new Secret
+            admin.CreateOrGetAsync(new Secret
             {
                 ApiVersion = "v1",
                 Kind = "Secret",
@@ -117,14 +117,14 @@ public sealed partial class JoinTokens(KubeClient admin, ClusterPaths paths, Tim
 
     private async Task GrantAsync(string id, ObjectMeta metadata, CancellationToken cancellationToken)
     {
-        await admin.Resource<Role>().CreateAsync(new Role
+        await admin.CreateOrGetAsync(new Role
         {
             ApiVersion = $"{RbacGroup}/v1",
             Kind = "Role",
             Metadata = metadata,
             Rules = [new PolicyRule { ApiGroups = [""], Resources = ["secrets"], ResourceNames = [KeysName(id)], Verbs = ["get"] }],
         }, cancellationToken).ConfigureAwait(false);
-        await admin.Resource<RoleBinding>().CreateAsync(new RoleBinding
+        await admin.CreateOrGetAsync(new RoleBinding
         {
             ApiVersion = $"{RbacGroup}/v1",
             Kind = "RoleBinding",

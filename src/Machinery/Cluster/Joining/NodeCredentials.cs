@@ -29,6 +29,9 @@ public sealed class NodeCredentials(MachineSpec machine, ClusterPaths paths, Tim
     /// <summary>Null for the signer's default, a year.</summary>
     public TimeSpan? Validity { get; init; }
 
+    /// <summary>How long each step of a join may take. Null for the shorter limits of a renewal, which is repeated anyway.</summary>
+    public TimeSpan? Timeout { get; init; }
+
     private string NodeUser => CertificateSigners.NodeUserPrefix + machine.Name;
 
     /// <summary>Gets the node's identity with the token, and the others with that.</summary>
@@ -42,7 +45,7 @@ public sealed class NodeCredentials(MachineSpec machine, ClusterPaths paths, Tim
         {
             ClientCertificate = new PemSource(null, identity.CertificatePem),
             ClientKey = new PemSource(null, identity.PrivateKeyPem),
-        });
+        }, ClusterDiscovery.OptionsFor(Timeout));
         await RequestOthersAsync(node, cancellationToken).ConfigureAwait(false);
     }
 
@@ -78,7 +81,7 @@ public sealed class NodeCredentials(MachineSpec machine, ClusterPaths paths, Tim
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var requests = client.Resource<CertificateSigningRequest>();
         var created = await CreateAsync(requests, Request(signer, user, key), cancellationToken).ConfigureAwait(false);
-        using var timeout = new CancellationTokenSource(SigningTimeout, time);
+        using var timeout = new CancellationTokenSource(Timeout ?? SigningTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
@@ -133,7 +136,7 @@ public sealed class NodeCredentials(MachineSpec machine, ClusterPaths paths, Tim
             {
                 return await requests.CreateAsync(request, cancellationToken).ConfigureAwait(false);
             }
-            catch (StatusException e) when (e.IsForbidden && time.GetElapsedTime(begin) < UnlockTimeout)
+            catch (StatusException e) when (e.IsForbidden && time.GetElapsedTime(begin) < (Timeout ?? UnlockTimeout))
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(250), time, cancellationToken).ConfigureAwait(false);
             }

@@ -124,7 +124,7 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
     /// <summary>Has the balancers of all machines use this one. A kubelet may not give its node the label itself.</summary>
     public async Task EnterControlPlaneAsync(CancellationToken cancellationToken)
     {
-        await using var admin = cluster.Connect();
+        await using var admin = cluster.ConnectPatiently();
         await admin.Resource<Node>().PatchAsync(null, _machine.Name, PatchKind.Merge, ControlPlaneLabel, null, cancellationToken)
             .ConfigureAwait(false);
         await ClusterRecord.EnterAsync(admin, cluster.Spec, _paths, cancellationToken).ConfigureAwait(false);
@@ -138,9 +138,12 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
     private async Task InstallAddonsAsync(bool isFirstStart, bool usesOwnSpec, CancellationToken cancellationToken)
     {
         if (!_machine.IsControlPlane) return;
-        await using var admin = cluster.Connect();
-        var record = isFirstStart ? null : await ClusterRecord.FindAsync(admin, cancellationToken).ConfigureAwait(false);
+        await using var patient = cluster.ConnectPatiently();
+        var record = isFirstStart ? null : await ClusterRecord.FindAsync(patient, cancellationToken).ConfigureAwait(false);
         if (record?.Settings.CompareVersion(_machine.Version) < 0) return;
+
+        // The installer repeats its requests itself.
+        await using var admin = cluster.Connect();
         var installer = MachineAddons.Installer(cluster, admin, usesOwnSpec ? null : record?.Settings, progress, time);
         foreach (var text in await installer.ApplyAsync(cancellationToken).ConfigureAwait(false))
             progress.Lacks("add-ons", text);
@@ -163,7 +166,7 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
     {
         var kubelet = cluster.Process("kubelet");
         if (isFirstStart || time.GetUtcNow() - kubelet.ReadRecord()?.StartedAt < progress.Elapsed) return;
-        await using var client = cluster.ConnectAsNode();
+        await using var client = cluster.ConnectAsNode(cluster.PatientOptions);
         if (await client.Resource<Node>().FindAsync(null, _machine.Name, cancellationToken).ConfigureAwait(false) is not null) return;
         await kubelet.StopAsync(cancellationToken).ConfigureAwait(false);
         await kubelet.StartAsync(cancellationToken).ConfigureAwait(false);

@@ -35,7 +35,7 @@ public sealed class PodNetworkSetup(LocalCluster cluster, Progress progress, Tim
     {
         if (!_machine.HasPodNetwork) return;
         var nodes = await ListNodesAsync(cancellationToken).ConfigureAwait(false);
-        await using var client = cluster.ConnectAsNode();
+        await using var client = cluster.ConnectAsNode(cluster.PatientOptions);
         if (HasDroppingNeighbor(nodes, MachineNetwork.EthernetSubnet(_machine.Address)))
             await MarkAsync(client, _machine.Name, true, cancellationToken).ConfigureAwait(false);
         await SearchAsync(client, nodes, [_machine.Name], 1,
@@ -141,7 +141,7 @@ public sealed class PodNetworkSetup(LocalCluster cluster, Progress progress, Tim
 
     private async Task<IReadOnlyList<Node>> ListNodesAsync(CancellationToken cancellationToken)
     {
-        await using var client = KubeClient.FromKubeConfig(new KnownMachines(cluster).Kubeconfig("proxy"));
+        await using var client = KubeClient.FromKubeConfig(new KnownMachines(cluster).Kubeconfig("proxy"), cluster.PatientOptions);
         return [.. (await client.Resource<Node>().ListAsync(null, null, cancellationToken).ConfigureAwait(false)).Items];
     }
 }

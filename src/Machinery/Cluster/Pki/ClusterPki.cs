@@ -29,9 +29,10 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
         using var cluster = Authority("ca", "kubernetes");
         using var frontProxy = Authority("front-proxy-ca", "front-proxy-ca");
         using var store = Authority("etcd/ca", "etcd-ca");
-        EnsureStore(store, plan);
-        EnsureApiServer(cluster, frontProxy, store, plan);
-        EnsureComponents(cluster, plan);
+
+        // A start issues a damaged certificate again, so new ones need no syncs. A renewal replaces certificates that are in use.
+        if (_isRenewal) IssueCertificates();
+        else PemFiles.WithoutSyncing(IssueCertificates);
         EnsureTokenKeys(tokenKey, paths.PkiFile("sa.key"), paths.PkiFile("sa.pub"));
         if (!File.Exists(paths.EncryptionConfig)) PemFiles.WritePrivate(paths.EncryptionConfig, EncryptionConfiguration());
         foreach (var node in plan.Nodes)
@@ -48,6 +49,13 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
         }
 
         return _issued;
+
+        void IssueCertificates()
+        {
+            EnsureStore(store, plan);
+            EnsureApiServer(cluster, frontProxy, store, plan);
+            EnsureComponents(cluster, plan);
+        }
     }
 
     /// <summary>

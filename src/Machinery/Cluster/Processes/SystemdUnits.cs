@@ -31,8 +31,8 @@ public sealed class SystemdUnits
         string[] shared = [UnitFiles.Prepare, UnitFiles.Logs, UnitFiles.Pods, UnitFiles.Shutdown];
         string[] units = [.. shared, .. supervised.Select(p => p.Unit!)];
         await DeleteAsync([.. Installed().Except(units)], cancellationToken).ConfigureAwait(false);
-        Write([.. _files.Shared(Environment.GetEnvironmentVariable), .. _files.SliceSettings, .. _files.ForShutdown(supervised),
-            .. supervised.SelectMany(_files.Of)]);
+        await WriteAsync([.. _files.Shared(Environment.GetEnvironmentVariable), .. _files.SliceSettings, .. _files.ForShutdown(supervised),
+            .. supervised.SelectMany(_files.Of)]).ConfigureAwait(false);
         // This also reloads systemd.
         await _host.RunAsync(["enable", "--quiet", .. units], cancellationToken).ConfigureAwait(false);
         SyncLinks();
@@ -83,7 +83,8 @@ public sealed class SystemdUnits
     {
         if (!Installed().Contains(UnitFiles.Prepare))
             throw new ClusterException($"{process.Name} cannot start, because the systemd units are not installed; run `mk up`");
-        if (Write(_files.Of(process))) await _host.RunAsync(["daemon-reload"], cancellationToken).ConfigureAwait(false);
+        if (await WriteAsync(_files.Of(process)).ConfigureAwait(false))
+            await _host.RunAsync(["daemon-reload"], cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Makes it durable which units are enabled.</summary>
@@ -94,20 +95,24 @@ public sealed class SystemdUnits
 
     /// <summary>Writes durably: after a power failure, a file could be empty, and systemd takes an empty unit for a masked one.</summary>
     /// <returns>Whether one has changed.</returns>
-    private bool Write(UnitFile[] files)
+    private async Task<bool> WriteAsync(UnitFile[] files)
     {
         ProgramForm.Current.Provide(_files.Binaries);
         var changed = Array.FindAll(files, file => !File.Exists(file.Path) || File.ReadAllText(file.Path) != file.Text);
         if (changed.Length == 0) return false;
         if (Array.Find(changed, file => new FileInfo(file.Path).LinkTarget == "/dev/null") is { } masked)
             throw new ClusterException($"{masked.Path} is masked; undo that with `systemctl unmask {Path.GetFileName(masked.Path)}`");
-        foreach (var file in changed)
+
+        // Each file gets a thread, so that a slow disk syncs them together.
+        await Task.WhenAll(changed.Select(file => Task.Factory.StartNew(
+            () => Write(file), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))).ConfigureAwait(false);
+        return true;
+
+        static void Write(UnitFile file)
         {
             if (file.IsPrivate) PemFiles.WritePrivate(file.Path, file.Text);
             else PemFiles.WritePublic(file.Path, file.Text);
         }
-
-        return true;
     }
 
     private async Task DeleteAsync(string[] units, CancellationToken cancellationToken)

@@ -26,8 +26,8 @@ internal sealed class ControlPlaneTakeover(Member member, Progress progress, Tim
         await starter.ConfigureAsync(cancellationToken);
         await starter.StartAsync("servers", IsServer, cancellationToken);
         await starter.WaitForHealthAsync(member.Cluster.Process("apiserver"), cancellationToken);
-        await using var admin =
-            MachineJoin.ConnectDirectly(member.Paths.AdminKubeconfig, new Uri($"https://{own.Address}:{ClusterNetwork.LoadBalancerPort}"));
+        var server = new Uri($"https://{own.Address}:{ClusterNetwork.LoadBalancerPort}");
+        await using var admin = MachineJoin.ConnectDirectly(member.Paths.AdminKubeconfig, server, member.Cluster.PatientOptions);
         await ClusterRecord.EnterAsync(admin, member.Cluster.Spec, member.Paths, cancellationToken);
         await Departures.ReadmitAsync(admin, own.Name, null, cancellationToken);
         var record = (await ClusterRecord.FindAsync(admin, cancellationToken))!;
@@ -46,7 +46,7 @@ internal sealed class ControlPlaneTakeover(Member member, Progress progress, Tim
     /// <summary>For a control plane at an address that the workers may not know.</summary>
     public async Task RemindOfWorkersAsync(CancellationToken cancellationToken)
     {
-        await using var admin = member.Cluster.Connect();
+        await using var admin = member.Cluster.ConnectPatiently();
         var nodes = await admin.Resource<Node>().ListAsync(null, null, cancellationToken);
         if (nodes.Items.Select(node => node.Name).Where(name => name != member.Machine.Name).ToList() is { Count: > 0 } workers)
             progress.Line("!", "workers", $"to give {string.Join(", ", workers)} the new address, run the first join command below there");

@@ -16,7 +16,7 @@ internal static class JoinHints
 
     public static async Task<string> OfInitAsync(Member member, Progress progress, TimeProvider time, CancellationToken cancellationToken)
     {
-        await using var admin = member.Cluster.Connect();
+        await using var admin = member.Cluster.ConnectPatiently();
         var tokens = new JoinTokens(admin, member.Paths, time);
         var worker = await tokens.CreateAsync(false, JoinTokens.DefaultLifetime, "printed by mk init", cancellationToken);
         var server = await tokens.CreateAsync(true, JoinTokens.DefaultLifetime, "printed by mk init", cancellationToken);
@@ -36,7 +36,7 @@ internal static class JoinHints
     public static async Task<string> OfRecoveryAsync(Member member, IReadOnlyList<string> removed, TimeProvider time,
         CancellationToken cancellationToken)
     {
-        await using var admin = member.Cluster.Connect();
+        await using var admin = member.Cluster.ConnectPatiently();
         var token = await new JoinTokens(admin, member.Paths, time)
             .CreateAsync(true, JoinTokens.DefaultLifetime, "printed by mk store recover", cancellationToken);
         return $"""

@@ -39,7 +39,8 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
 
     private async Task JoinAsWorkerAsync(CancellationToken cancellationToken)
     {
-        var (starter, credentials) = (new MachineStarter(member.Cluster, progress, time), new NodeCredentials(_machine, _paths, time));
+        var starter = new MachineStarter(member.Cluster, progress, time);
+        var credentials = new NodeCredentials(_machine, _paths, time) { Timeout = member.Cluster.Timeout };
         await progress.StepAsync("certificates", () => credentials.BootstrapAsync(cluster, cancellationToken), "3 signed by the cluster");
         await starter.ConfigureAsync(cancellationToken);
         await StartNodeAsync(starter, cancellationToken);
@@ -52,21 +53,22 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
             throw new CommandException("the token was created without the credentials for the cluster's backups; "
                 + "on the machine where --backup-url was given, run: mk token create --control-plane");
         await new MachineCertificates(member.Cluster.Spec, _paths, time).EnsureAsync(cancellationToken);
-        await using (var admin = ConnectDirectly(_paths.AdminKubeconfig, cluster.Server))
+        await using (var admin = ConnectDirectly(_paths.AdminKubeconfig, cluster.Server, member.Cluster.PatientOptions))
         {
             await JoinChecks.RequireFreeNamesAsync(admin, cluster.Record, _machine.TlsSans, cancellationToken);
             await Departures.ReadmitAsync(admin, _machine.Name, null, cancellationToken);
         }
 
         var peer = Member.PeerUrl(_machine.Address);
-        var members = await progress.StepAsync("store", () => member.Store().AddLearnerAsync(_machine.StoreName, peer, cancellationToken),
+        var store = member.Store(member.Cluster.Timeout);
+        var members = await progress.StepAsync("store", () => store.AddLearnerAsync(_machine.StoreName, peer, cancellationToken),
             _ => $"{_machine.StoreName} is a learner");
         var joined = member.With(member.Cluster.Spec.On(_machine with { InitialCluster = members }));
         var starter = new MachineStarter(joined.Cluster, progress, time);
         await starter.ConfigureAsync(cancellationToken);
         await joined.Cluster.Process("store").StartAsync(cancellationToken);
         await StartNodeAsync(starter, cancellationToken);
-        await progress.StepAsync("store", () => member.Store().PromoteAsync(peer, cancellationToken), $"{_machine.StoreName} has a vote");
+        await progress.StepAsync("store", () => store.PromoteAsync(peer, cancellationToken), $"{_machine.StoreName} has a vote");
         await starter.StartAsync("control plane", _ => true, cancellationToken);
         await starter.WaitForHealthAsync(joined.Cluster.Process("apiserver"), cancellationToken);
         await starter.EnterControlPlaneAsync(cancellationToken);
@@ -87,7 +89,7 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
     public static async Task PublishNamesAsync(Member member, CancellationToken cancellationToken)
     {
         if (!member.Machine.IsControlPlane) return;
-        await using var admin = member.Cluster.Connect();
+        await using var admin = member.Cluster.ConnectPatiently();
         var names = member.Machine.TlsSans;
         if (await ClusterRecord.FindAsync(admin, cancellationToken) is not { } record || !names.Except(record.Settings.TlsSans).Any())
             return;
@@ -137,6 +139,6 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
     }
 
     /// <summary>A client that does not need this machine's balancer.</summary>
-    public static KubeClient ConnectDirectly(string kubeconfig, Uri server) =>
-        KubeClient.FromConfig(KubeConfigFile.Load(kubeconfig) with { Server = server, TlsServerName = "kubernetes" });
+    public static KubeClient ConnectDirectly(string kubeconfig, Uri server, KubeClientOptions? options = null) =>
+        KubeClient.FromConfig(KubeConfigFile.Load(kubeconfig) with { Server = server, TlsServerName = "kubernetes" }, options);
 }

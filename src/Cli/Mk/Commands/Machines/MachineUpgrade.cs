@@ -57,7 +57,7 @@ internal sealed class MachineUpgrade(Member before, Member after, Progress progr
     private async Task RestartAsync(ClusterProcess process, MachineStarter starter, CancellationToken cancellationToken)
     {
         if (process.Spec.Kind == ProcessKind.Store && process.IsRunning)
-            await after.Store().HandOverLeadershipAsync(process.Name, cancellationToken);
+            await after.Store(after.Cluster.Timeout).HandOverLeadershipAsync(process.Name, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         // Ctrl+C must not leave it stopped.
         await process.StopAsync(CancellationToken.None);

@@ -72,8 +72,13 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
     public static string PeerUrl(string address) => $"https://{address}:{ControlPlaneAddresses.StorePeerPort}";
 
     /// <summary>The members of the store, through every machine that this one knows.</summary>
-    public StoreMembership Store() => new(
-        ControlPlaneList.Load(Paths).Machines.Select(m => $"https://{m.Address}:{ControlPlaneAddresses.StoreClientPort}"), Paths, time);
+    public StoreMembership Store() => new(StoreUrls, Paths, time);
+
+    /// <summary>The same for a command whose <c>--timeout</c> applies to each change.</summary>
+    public StoreMembership Store(TimeSpan timeout) => new(StoreUrls, Paths, time) { Timeout = timeout, CatchUpTimeout = timeout };
+
+    private IEnumerable<string> StoreUrls =>
+        ControlPlaneList.Load(Paths).Machines.Select(m => $"https://{m.Address}:{ControlPlaneAddresses.StoreClientPort}");
 
     public Member With(ClusterSpec spec) =>
         new(new LocalCluster(spec, Paths, time) { Timeout = cluster.Timeout, User = cluster.User }, time);

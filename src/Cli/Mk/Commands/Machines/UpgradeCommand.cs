@@ -75,7 +75,7 @@ internal static class UpgradeCommand
         foreach (var server in member.Cluster.Processes.Where(p => ControlPlaneTakeover.IsServer(p.Spec)))
             await server.StartAsync(cancellationToken);
         await starter.WaitForApiAsync(cancellationToken);
-        await using var node = member.Cluster.ConnectAsNode();
+        await using var node = member.Cluster.ConnectAsNode(member.Cluster.PatientOptions);
         var settings = (await ClusterRecord.FindAsync(node, cancellationToken))?.Settings
             ?? ClusterSettings.Of(member.Cluster.Spec, member.Paths);
         if (!member.Machine.IsControlPlane && settings.CompareVersion(Member.Version) > 0)
@@ -86,7 +86,7 @@ internal static class UpgradeCommand
         await new MachineUpgrade(member, upgraded, progress, time).RunAsync(isNewPackage: true, cancellationToken);
         if (member.Machine.IsControlPlane && settings.Version != Member.Version && settings.CompareVersion(Member.Version) >= 0)
         {
-            await using var admin = member.Cluster.Connect();
+            await using var admin = member.Cluster.ConnectPatiently();
             await ClusterRecord.PublishAsync(admin, settings with { Version = Member.Version }, cancellationToken);
         }
 

@@ -101,7 +101,7 @@ internal sealed class SimulatedStarter(LocalCluster cluster, Progress progress, 
     /// <summary>Starts the nodes that were killed, and returns the number of all.</summary>
     private async Task<int> StartNodesAsync(CancellationToken cancellationToken)
     {
-        await using var client = cluster.Connect();
+        await using var client = cluster.ConnectPatiently();
         var (nodes, begin) = (new SimulatedNodes(client), time.GetTimestamp());
         var all = await nodes.ListAsync(cancellationToken).ConfigureAwait(false);
         var dead = all.Where(SimulatedNodes.IsDead).Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
