@@ -88,9 +88,9 @@ internal sealed class RehearseCommand(TimeProvider time)
         {
             HasAutoscaler = result.GetValue(_autoscaler),
         };
-        var messages = RehearsalHost.RunAsync(request, copy.Objects.Concat(changes.Select(change => change.ToJsonString())),
-            cancellationToken);
-        var (start, outcomes) = await FollowAsync(messages, copy, faults.Count);
+        var (run, failure) = await TryAsync(request, copy, changes, cancellationToken);
+        var start = run.Start!;
+        var outcomes = run.Outcomes.ToList();
 
         // 3. Report.
         var canGrow = style.Surge || request.HasAutoscaler == true || changes.Count > 0;
@@ -98,13 +98,15 @@ internal sealed class RehearseCommand(TimeProvider time)
         {
             Unready = start.Unready ?? [],
             Gate = gate,
-            UnusedEntries = gate.Unused(outcomes),
+            UntriedFaults = run.Untried,
+            UnusedEntries = failure is null ? gate.Unused(outcomes) : [],
             HasOneNode = copy.Nodes.Count == 1 && !canGrow,
             LacksBudgets = copy.Unread.Contains("PodDisruptionBudget"),
         }.NarrowedTo(namespaces);
         await Console.Out.WriteLineAsync($"\n{new RehearsalText(report).Text()}", CancellationToken.None);
         await Console.Out.WriteLineAsync($"Reports: {RehearsalText.Listed(files.Write(report, result.GetValue(_accept)))}",
             CancellationToken.None);
+        if (failure is not null) throw new CommandException(failure);
         if (kept is not null) await kept.StartAsync(cancellationToken);
         return report.Fails ? 1 : 0;
     }
@@ -129,31 +131,15 @@ internal sealed class RehearseCommand(TimeProvider time)
         return await CopyReader.ListAsync(session, cancellationToken);
     }
 
-    /// <returns>The message about the copy at rest, and the outcomes.</returns>
-    private async Task<(RehearsalMessage Start, List<FaultOutcome> Outcomes)> FollowAsync(IAsyncEnumerable<RehearsalMessage> messages,
-        ClusterCopy copy, int total)
+    /// <returns>The run, and why it has not finished.</returns>
+    private async Task<(RehearsalRun Run, string? Failure)> TryAsync(RehearsalRequest request, ClusterCopy copy, List<JsonObject> changes,
+        CancellationToken cancellationToken)
     {
         using var progress = ProgressPrinter.OfStandardError(time);
         progress.Line(
             $"Copied {Report.Count(copy.Nodes.Count, "node")} and {Report.Count(copy.Placements.Count, "pod")} from {copy.Source}");
-        var start = new RehearsalMessage();
-        List<FaultOutcome> outcomes = [];
-        await foreach (var message in messages)
-        {
-            if (message.Outcome is not { } outcome)
-            {
-                start = message;
-                progress.Step(0, total, $"Trying {Report.Count(total, "fault")}", isWorthKeeping: true);
-                continue;
-            }
-
-            outcomes.Add(outcome);
-            var harmed = outcome.Verdicts.Count(verdict => verdict.Harm > Harm.NotJudged);
-            var done = outcomes.Count(tried => tried.Fault != FaultOutcome.OfChange);
-            progress.Step(done, total, $"  [{done}/{total}] {outcome.Fault}: {Report.Count(harmed, "workload")} harmed",
-                isWorthKeeping: false);
-        }
-
-        return (start, outcomes);
+        var lines = copy.Objects.Concat(changes.Select(change => change.ToJsonString()));
+        var run = new RehearsalRun(request, remaining => RehearsalHost.RunAsync(remaining, lines, cancellationToken), progress);
+        return (run, await run.RunAsync());
     }
 }

@@ -14,7 +14,9 @@ internal sealed record RehearsalAnswers(string Upgrade, string Loss)
         var scope = report.Namespaces.Count == 0 ? "" : $"For {RehearsalText.Listed(report.Namespaces)}: ";
         var drains = report.AnsweredOutcomes.Where(outcome => outcome.IsDrain).ToList();
         var losses = report.AnsweredOutcomes.Where(outcome => !outcome.IsDrain && outcome.Fault != FaultOutcome.OfChange).ToList();
-        return new(scope + OfDrains(drains, report), scope + OfLosses(losses));
+        var upgrade = report.UntriedFaults.Any(fault => fault.IsDrain) ? "The upgrade was not tried to its end." : OfDrains(drains, report);
+        var untriedLosses = report.UntriedFaults.Any(fault => !fault.IsDrain) && losses.Count > 0 ? " Other losses were not tried." : "";
+        return new(scope + upgrade, scope + OfLosses(losses) + untriedLosses);
     }
 
     /// <summary>For a cluster of one node, which has nothing else to learn.</summary>

@@ -11,7 +11,8 @@ namespace MiniKube.Cli.Mk.Rehearsing;
 internal static class RehearsalHost
 {
     /// <param name="lines">The objects of the copy, and then the changes.</param>
-    /// <exception cref="CommandException">The host has refused the input, or has failed.</exception>
+    /// <exception cref="CommandException">The host has refused the input, or cannot judge it.</exception>
+    /// <exception cref="IOException">The host has ended too early.</exception>
     public static async IAsyncEnumerable<RehearsalMessage> RunAsync(RehearsalRequest request, IEnumerable<string> lines,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -32,9 +33,13 @@ internal static class RehearsalHost
             {
                 var line = await host.StandardOutput.ReadLineAsync(cancellationToken);
                 cancellationToken.ThrowIfCancellationRequested();
-                var message = line is null ? null : JsonSerializer.Deserialize(line, RehearsalJson.Default.RehearsalMessage);
-                if (message is not { Error: null })
-                    throw new CommandException(message?.Error ?? $"the copy has failed: {(await errors).Trim()}");
+                if (line is null)
+                    throw new IOException($"the copy has failed: {(await errors).Trim()}");
+
+                var message = JsonSerializer.Deserialize(line, RehearsalJson.Default.RehearsalMessage)!;
+                if (message.Error is not null)
+                    throw new CommandException(message.Error);
+
                 if (message.Outcome is { Fault: not FaultOutcome.OfChange }) left--;
                 yield return message;
             }

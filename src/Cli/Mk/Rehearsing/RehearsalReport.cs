@@ -41,6 +41,13 @@ internal sealed class RehearsalReport(string source, IReadOnlyList<string> workl
     /// <summary>The entries of the accepted findings that no longer apply.</summary>
     public IReadOnlyList<string> UnusedEntries { get; init; } = [];
 
+    /// <summary>The faults that were not tried, because the copy has failed.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<RehearsalFault> UntriedFaults { get; init; } = [];
+
+    /// <summary>The names of <see cref="UntriedFaults"/>.</summary>
+    public IReadOnlyList<string> Untried => [.. UntriedFaults.Select(fault => fault.Name)];
+
     public string Source => source;
 
     /// <summary>The namespaces that the report is narrowed to. If empty, it has all.</summary>
@@ -71,7 +78,7 @@ internal sealed class RehearsalReport(string source, IReadOnlyList<string> workl
     public IEnumerable<RehearsalFinding> All => Findings.Concat(NotJudged).Concat(AtRisk);
 
     [JsonIgnore]
-    public bool Fails => All.Any(Gate.Fails);
+    public bool Fails => UntriedFaults.Count > 0 || All.Any(Gate.Fails);
 
     [JsonIgnore]
     public IReadOnlyList<UnreadyWorkload> DownAlready => field ??= [.. Unready.Where(unready => unready.IsDown)];
@@ -85,6 +92,9 @@ internal sealed class RehearsalReport(string source, IReadOnlyList<string> workl
     {
         get
         {
+            if (UntriedFaults.Count > 0)
+                return $"Not finished: {Report.Count(Findings.Count, "finding")}, and {Report.Count(UntriedFaults.Count, "fault")} untried";
+
             if (Findings.Count == 0) return "No findings";
             var accepted = Findings.Count(finding => finding.IsAccepted);
             var all = Report.Count(Findings.Count, "finding");
@@ -128,6 +138,7 @@ internal sealed class RehearsalReport(string source, IReadOnlyList<string> workl
             LacksBudgets = LacksBudgets,
             Unready = [.. Unready.Where(unready => IsShown(unready.Workload))],
             UnusedEntries = UnusedEntries,
+            UntriedFaults = UntriedFaults,
             Gate = Gate,
             HasOneNode = HasOneNode,
         };

@@ -27,8 +27,9 @@ internal static class ClusterCredentials
         new ClusterPki(paths, TimeProvider.System).Ensure(plan);
     }
 
-    /// <summary>The host acts as a user of its own, so that a fault for the administrator does not hit it.</summary>
-    public static KubeClient HostClient(ClusterPaths paths) => KubeClient.FromConfig(
+    /// <summary>The host acts as a user of its own, so that a fault for the administrator does not hit it. The server is in this
+    /// process, so by default a request waits for it however busy the machine is.</summary>
+    public static KubeClient HostClient(ClusterPaths paths, KubeClientOptions? options = null) => KubeClient.FromConfig(
         KubeConfigFile.Load(paths.AdminKubeconfig) with { ImpersonateUser = HostUser, ImpersonateGroups = ["system:masters"] },
-        new KubeClientOptions { UserAgent = "mk-testing-host" });
+        (options ?? new KubeClientOptions { Timeout = Timeout.InfiniteTimeSpan }) with { UserAgent = "mk-testing-host" });
 }

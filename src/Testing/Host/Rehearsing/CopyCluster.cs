@@ -17,6 +17,7 @@ using MiniKube.Node.Simulator;
 using MiniKube.Node.Simulator.Behaviors;
 using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Clusters;
+using MiniKube.Testing.Host.Credentials;
 using MiniKube.Testing.Host.Observation;
 using MiniKube.Testing.Host.Simulation;
 
@@ -58,8 +59,12 @@ internal sealed class CopyCluster : IAsyncDisposable
     private HashSet<string> _stuckInCopy = [];
     private bool _isSaved;
 
-    private CopyCluster(HostedCluster cluster, ILoggerFactory logs) =>
+    private CopyCluster(HostedCluster cluster, ILoggerFactory logs)
+    {
         (_cluster, _logs, _nodes) = (cluster, logs, new RunningComponents(logs));
+        var patience = TimeSpan.FromSeconds(QuietPeriod.TimeoutSeconds);
+        Client = ClusterCredentials.HostClient(cluster.Paths, new KubeClientOptions().Patiently(patience));
+    }
 
     public required CopyStore Store { get; init; }
 
@@ -67,7 +72,8 @@ internal sealed class CopyCluster : IAsyncDisposable
 
     public SimulatorControl Simulator { get; } = new();
 
-    public KubeClient Client => _cluster.Admin;
+    /// <summary>Repeats a request that times out, so that a timeout is not taken for a refusal.</summary>
+    public KubeClient Client { get; }
 
     /// <summary>Returns when the nodes have been taken over. The scheduler and the controllers do not run yet.</summary>
     public static async Task<CopyCluster> StartAsync(IEnumerable<string> objects, string folder, ILoggerFactory logs,
@@ -199,6 +205,7 @@ internal sealed class CopyCluster : IAsyncDisposable
     {
         if (_workers is not null) await _workers.DisposeAsync();
         await _nodes.DisposeAsync();
+        await Client.DisposeAsync();
         await _cluster.DisposeAsync();
     }
 

@@ -135,7 +135,7 @@ internal sealed class DrainRunner(CopyCluster cluster, CopyFacts facts, IEnumera
         {
             await cluster.Client.Resource<Pod>().PostSubresourceAsync(pod.Namespace, pod.Name, "eviction", eviction, cancellationToken);
         }
-        catch (StatusException e)
+        catch (StatusException e) when (e.Code is not (503 or 504))
         {
             if (e.IsNotFound) return null;
             return e.IsTooManyRequests && e.Status.Details?.Causes is [{ Message: { } cause }, ..] ? cause : e.Message;
