@@ -25,6 +25,18 @@ public sealed class ComponentFlagTests : IDisposable
     }
 
     [Fact]
+    public void The_users_taints_do_not_open_the_control_plane_to_pods()
+    {
+        const string Taint = "--register-with-taints=gpu:NoSchedule";
+        var spec = new ClusterSpec { Layout = "kubeadm", Stores = 1, ApiServers = 1, Schedulers = 1, ControllerManagers = 1 };
+
+        var kubelet = ClusterLayout.Plan(Kubelet.WithFlags(spec, [Taint]), _paths).Single(p => p.Name == "kubelet-control-plane-1");
+
+        Assert.Equal([KubeletProcess.ControlPlaneTaint, Taint],
+            kubelet.Arguments.Where(a => a.Contains("taints", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void Only_the_component_with_new_flags_is_restarted() =>
         Assert.Equal([ProcessKind.Kubelet], Enum.GetValues<ProcessKind>().Where(kind => Component.Differs(kind, new(), Saved)));
 

@@ -31,9 +31,35 @@ public sealed class ClusterOptionTests : IDisposable
         Assert.Equal((5, 1), (parsed.GetValue<int?>("--nodes"), parsed.GetValue<int?>("--stores")));
         Assert.False(parsed.GetValue<bool?>("--tracing"));
         Assert.Equal("10.9.0.0/16", parsed.GetValue<string>("--pod-cidr"));
-        Assert.Equal(["dns"], parsed.GetValue<string[]>("--disable")!);
+        Assert.Equal(["gateway", "metrics", "dns"], parsed.GetValue<string[]>("--disable")!);
         Assert.Equal(["--v=2", "node-labels=a=$b c,d=@e"], parsed.GetValue<string[]>("--kubelet-arg")!);
         Assert.Equal(["none"], parsed.GetValue<string[]>("--etcd-arg")!);
+    }
+
+    [Theory]
+    [InlineData("--kube-apiserver-arg", "v=4", "audit-log-path=/a feature-gates=A=true v=4")]
+    [InlineData("--kube-apiserver-arg", "feature-gates=B=true", "audit-log-path=/a v=2 feature-gates=A=true feature-gates=B=true")]
+    [InlineData("--kube-apiserver-arg", "none", "none")]
+    [InlineData("--tls-san", "b.test", "a.test b.test")]
+    [InlineData("--load-balancer-pool", "192.0.2.9", "192.0.2.9")]
+    public void The_command_line_adds_to_the_lists_of_the_file(string option, string value, string expected) =>
+        Assert.Equal(expected.Split(' '), WithFile($"init {option} {value}", """
+            kube-apiserver-arg: [audit-log-path=/a, v=2, feature-gates=A=true]
+            tls-san: a.test
+            load-balancer-pool: nodes
+            """).GetValue<string[]>(option)!);
+
+    [Fact]
+    public void A_second_file_adds_to_the_first()
+    {
+        var first = Path.GetTempFileName();
+        File.WriteAllText(first, "{nodes: 1, stores: 1, etcd-arg: [a=1]}");
+
+        var parsed = WithFile($"up --config {first}", "{nodes: 2, etcd-arg: [b=2]}");
+        File.Delete(first);
+
+        Assert.Equal((2, 1), (parsed.GetValue<int?>("--nodes"), parsed.GetValue<int?>("--stores")));
+        Assert.Equal(["a=1", "b=2"], parsed.GetValue<string[]>("--etcd-arg")!);
     }
 
     [Fact]
@@ -81,7 +107,7 @@ public sealed class ClusterOptionTests : IDisposable
     [Theory]
     [InlineData("nodes", true, 0)]
     [InlineData("none", false, 0)]
-    [InlineData("192.0.2.128/28", false, 1)]
+    [InlineData("none,192.0.2.128/28", false, 1)]
     public void Load_balancers_use_either_a_pool_or_the_nodes(string value, bool isOnNodes, int networks)
     {
         var option = new PoolOption();

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
@@ -8,33 +9,35 @@ namespace MiniKube.Cli.Mk.Commands;
 /// <summary><c>--kubelet-arg</c> and the other options that pass flags to a component. They have the names that k3s gives them.</summary>
 internal sealed class ComponentOptions
 {
-    public const string None = "none";
-
     private readonly Dictionary<ProcessKind, Option<string[]>> _options = Component.All.ToDictionary(c => c.Kind,
         c => new Option<string[]>(c.Option)
         {
-            Description = $"flag for {(c.Kind == ProcessKind.Store ? "the store" : c.Name)}; can be repeated, and `{None}` removes all",
+            Description = $"flag for {(c.Kind == ProcessKind.Store ? "the store" : c.Name)}; adds to the earlier ones, "
+                + "`FLAG-` removes one, and `none` all",
             HelpName = "FLAG=VALUE",
         });
 
     public IEnumerable<Option> All => Component.All.Select(c => Of(c.Kind));
 
-    /// <summary>The values of an option that replaces a list: empty for <c>none</c>, and null if the option is not given.</summary>
-    public static string[]? Values(ParseResult result, Option<string[]> option) => result.GetValue(option) switch
-    {
-        null or [] => null,
-        [None] => [],
-        var values when values.Any(value => value.Trim('-', ',', ' ') is "" or None) =>
-            throw new CommandException($"{option.Name} needs values that are not empty, or only `{None}`"),
-        var values => values,
-    };
-
     public Option<string[]> Of(ProcessKind kind) => _options[kind];
 
-    /// <summary>Null if the option is not given.</summary>
-    public string[]? Flags(ParseResult result, ProcessKind kind) =>
-        Values(result, Of(kind))?.Select(value => "--" + value.TrimStart('-')).ToArray();
+    /// <summary>The saved flags of a component, with the changes of its option.</summary>
+    /// <param name="defaults">See <see cref="FlagMerge.Apply"/>.</param>
+    public IReadOnlyList<string> Merge(ParseResult result, ProcessKind kind, IReadOnlyList<string> saved, params string[] defaults)
+    {
+        var values = result.GetValue(Of(kind)) ?? [];
+        if (values.Any(value => value.Trim('-', ',', ' ') is ""))
+            throw new CommandException($"{Of(kind).Name} needs values that are not empty");
 
-    public ClusterSpec Apply(ParseResult result, ClusterSpec spec) =>
-        Component.All.Aggregate(spec, (changed, c) => Flags(result, c.Kind) is { } flags ? c.WithFlags(changed, flags) : changed);
+        return values.Length == 0 ? saved : FlagMerge.Apply(saved, values, defaults);
+    }
+
+    public ClusterSpec Apply(ParseResult result, ClusterSpec spec)
+    {
+        string[] defaults = spec.Machine?.KubeReserved is { } reserved ? [$"--kube-reserved={reserved}"] : [];
+        foreach (var component in Component.All.Where(c => result.GetValue(Of(c.Kind))?.Length > 0))
+            spec = component.WithFlags(spec, Merge(result, component.Kind, component.FlagsIn(spec), defaults));
+
+        return spec;
+    }
 }

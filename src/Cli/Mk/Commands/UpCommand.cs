@@ -79,7 +79,7 @@ public sealed class UpCommand
         var saved = ClusterSpec.Load(paths);
         if (IsSimulated(result, saved, paths))
         {
-            await StartSimulatedAsync(result, paths, progress, time, cancellationToken);
+            await StartSimulatedAsync(result, saved, paths, progress, time, cancellationToken);
             return;
         }
 
@@ -99,6 +99,7 @@ public sealed class UpCommand
         var cluster = new LocalCluster(spec, paths, time) { Timeout = _timeout.Read(result), User = user };
         var flags = new FlagChange(cluster, saved, progress);
         await flags.CheckAsync(cancellationToken);
+        new DroppedSettings(result, progress).Report(saved ?? spec, spec);
         await Mysteries.MysteryRunner.PrepareUpAsync(paths, progress, time, cancellationToken);
         await flags.RunAsync(planned => planned.StartAsync(progress, cancellationToken), cancellationToken);
         await new StoreGrowth(cluster, progress, time).RunAsync(cancellationToken);
@@ -120,7 +121,7 @@ public sealed class UpCommand
                 + $"which has a {(isSaved ? "simulated" : "real")} cluster; choose another folder with --state");
     }
 
-    private Task StartSimulatedAsync(ParseResult result, ClusterPaths paths, Progress progress, TimeProvider time,
+    private Task StartSimulatedAsync(ParseResult result, ClusterSpec? saved, ClusterPaths paths, Progress progress, TimeProvider time,
         CancellationToken cancellationToken)
     {
         var others = result.CommandResult.Command.Options
@@ -128,8 +129,16 @@ public sealed class UpCommand
         if (others.FirstOrDefault(o => result.GetResult(o) is { Implicit: false }) is { } given)
             throw new CommandException($"{given.Name} does not apply to a simulated cluster, which is one process without containers or "
                 + "networks; leave it out, or start a real cluster with --simulated=false");
-        return new SimulatedUp(paths, result.GetValue(_console), _timeout.Read(result), progress, time).RunAsync(
-            spec => Apply(result, spec) with { Simulation = _simulated.Apply(result, spec.Simulation!) }, cancellationToken);
+        if (saved is not null)
+        {
+            var wanted = Change(saved);
+            wanted.Validate();
+            new DroppedSettings(result, progress).Report(saved, wanted);
+        }
+
+        return new SimulatedUp(paths, result.GetValue(_console), _timeout.Read(result), progress, time).RunAsync(Change, cancellationToken);
+
+        ClusterSpec Change(ClusterSpec spec) => Apply(result, spec) with { Simulation = _simulated.Apply(result, spec.Simulation!) };
     }
 
     private async Task StartMachineAsync(ParseResult result, ClusterSpec spec, ClusterPaths paths, Progress progress, TimeProvider time,

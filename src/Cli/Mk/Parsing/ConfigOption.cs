@@ -8,30 +8,56 @@ namespace MiniKube.Cli.Mk.Parsing;
 
 /// <summary><c>--config</c>: a YAML file with the other options of its command. Its entries become words of the command line before
 /// the command runs, so they mean the same and get the same checks.</summary>
-internal sealed class ConfigOption : Option<string?>
+internal sealed class ConfigOption : Option<string[]>
 {
     public ConfigOption() : base("--config")
     {
-        Description = "YAML file whose keys are the names of these options; the command line takes precedence";
+        Description = "YAML file whose keys are the names of these options; can be repeated, and the command line takes precedence";
         HelpName = "FILE";
     }
 
-    /// <summary>The entries for the options that the command line does not have, as <c>--NAME=VALUE</c>.</summary>
-    /// <exception cref="CommandException">The file cannot be read, or has a mistake.</exception>
+    /// <summary>The entries that the command line does not override, as <c>--NAME=VALUE</c>. They belong before its words.</summary>
+    /// <exception cref="CommandException">A file cannot be read, or has a mistake.</exception>
     public IReadOnlyList<string> ReadWords(ParseResult parsed)
     {
-        if (parsed.GetValue(this) is not { } file) return [];
         var command = parsed.CommandResult.Command;
-        List<string> words = [];
-        foreach (var (key, value) in WithoutK3sKeys(Read(file), file))
+        Dictionary<Option, List<string>> values = [];
+        foreach (var file in parsed.GetValue(this) ?? [])
         {
-            var option = command.Options.FirstOrDefault(o => o != this && o.Aliases.Append(o.Name).Contains("--" + key))
-                ?? throw Mistake(file, $"unknown key \"{key}\"; the keys are the options in `mk {command.Name} --help`, without --");
-            var texts = Texts(option, value) ?? throw Mistake(file, $"\"{key}\" must be {Expected(option)}");
-            if (parsed.GetResult(option) is not { Implicit: false }) words.AddRange(texts.Select(text => $"{option.Name}={text}"));
+            foreach (var (key, value) in WithoutK3sKeys(Read(file), file))
+            {
+                var option = command.Options.FirstOrDefault(o => o != this && o.Aliases.Append(o.Name).Contains("--" + key))
+                    ?? throw Mistake(file, $"unknown key \"{key}\"; the keys are the options in `mk {command.Name} --help`, without --");
+                var texts = Texts(option, value)?.ToList() ?? throw Mistake(file, $"\"{key}\" must be {Expected(option)}");
+                values[option] = [.. Surviving(option, values.GetValueOrDefault(option) ?? [], texts), .. texts];
+            }
+        }
+
+        List<string> words = [];
+        foreach (var (option, texts) in values)
+        {
+            var typed = parsed.GetResult(option) is { Implicit: false } given ? given.Tokens.Select(token => token.Value).ToList() : null;
+            words.AddRange((typed is null ? texts : Surviving(option, texts, typed)).Select(text => $"{option.Name}={text}"));
         }
 
         return words;
+    }
+
+    /// <summary>The earlier values of an option that stay when a later file or the command line has the option too.</summary>
+    private static IEnumerable<string> Surviving(Option option, List<string> earlier, List<string> later)
+    {
+        if (option is not Option<string[]> || later.Contains(ListChange.None))
+            return [];
+
+        return option.Name switch
+        {
+            "--controllers" => FlagMerge.MergeControllers(ListChange.Split(earlier), ListChange.Split(later))
+                .Except(ListChange.Split(later)),
+            "--load-balancer-pool" when earlier.Concat(later).Contains("nodes") => [],
+            _ when option.Name.EndsWith("-arg", StringComparison.Ordinal) =>
+                earlier.Where(flag => !later.Exists(value => FlagMerge.Replaces(value, flag))),
+            _ => earlier,
+        };
     }
 
     /// <summary>Turns the two switches of k3s's hardening guide into what they mean here.</summary>
@@ -53,7 +79,7 @@ internal sealed class ConfigOption : Option<string?>
     {
         (Option<bool> or Option<bool?>, _) => value?.ToString() is ("true" or "false") and var text ? [text] : null,
         (_, JsonValue) => [value.ToString()],
-        // Names of the API can only be added. Every other list replaces the saved one.
+        // Names of the API can only be added. Every other list can be cleared.
         (Option<string[]>, JsonArray { Count: 0 }) when option.Name != "--tls-san" => ["none"],
         (Option<string[]>, JsonArray list) when list.All(item => item is JsonValue) => list.Select(item => item!.ToString()),
         _ => null,

@@ -48,14 +48,16 @@ public sealed record Component(string Name, ProcessKind Kind, IReadOnlyList<stri
         return spec with { ComponentFlags = all.Count > 0 ? all : null };
     }
 
-    /// <summary>Adds the user's flags. Ours of the same names are removed, because a repeated flag would extend a list.</summary>
+    /// <summary>Adds the user's flags. Ours of the same names are removed, because a repeated flag would extend a list. The taint of the
+    /// control plane stays beside the user's taints.</summary>
     internal static ProcessSpec Apply(ProcessSpec process, ClusterSpec spec) =>
         All.FirstOrDefault(c => c.Kind == process.Kind)?.FlagsIn(spec) is [_, ..] flags
             ? process with
             {
                 Arguments =
                 [
-                    .. process.Arguments.Where(ours => !flags.Select(NameOf).Contains(NameOf(ours))),
+                    .. process.Arguments.Where(ours => ours == KubeletProcess.ControlPlaneTaint
+                        || !flags.Select(NameOf).Contains(NameOf(ours))),
                     .. process.Kind == ProcessKind.Kubelet ? KubeletProcess.YieldToFile([.. flags.Select(NameOf)], spec) : [],
                     .. flags,
                 ],

@@ -11,7 +11,7 @@ public static class KubeletProcess
     internal const string EvictionThresholds =
         "memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi,nodefs.inodesFree<100k,imagefs.inodesFree<100k";
 
-    private const string ControlPlaneTaint = "--register-with-taints=node-role.kubernetes.io/control-plane:NoSchedule";
+    internal const string ControlPlaneTaint = "--register-with-taints=node-role.kubernetes.io/control-plane:NoSchedule";
 
     /// <summary>Enough for 128 pods with a user namespace. The nodes share a kernel, so each needs IDs of its own.</summary>
     private const long IdsPerNode = 128 * 65536;

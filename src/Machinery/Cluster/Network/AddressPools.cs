@@ -40,6 +40,29 @@ public static class AddressPools
         ? throw new ClusterException($"{Flag} nodes needs real nodes; give a network such as 192.0.2.0/24")
         : [.. list.Split(',', StringSplitOptions.TrimEntries).SelectMany(Networks).Distinct()];
 
+    /// <summary>The networks of a pool, followed by those of the addresses that it lacks.</summary>
+    public static IReadOnlyList<string> Union(IReadOnlyList<string> pool, IReadOnlyList<string> added) => [.. pool, .. Except(added, pool)];
+
+    /// <summary>The networks that have the addresses of a pool without those of other networks.</summary>
+    public static IReadOnlyList<string> Except(IReadOnlyList<string> pool, IReadOnlyList<string> removed)
+    {
+        var holes = removed.Select(network => IPNetwork.Parse(network)).ToList();
+        return [.. pool.SelectMany(network => Except(IPNetwork.Parse(network), holes)).Select(network => network.ToString())];
+    }
+
+    private static IEnumerable<IPNetwork> Except(IPNetwork network, List<IPNetwork> holes)
+    {
+        if (holes.Exists(hole => hole.PrefixLength <= network.PrefixLength && hole.Contains(network.BaseAddress)))
+            return [];
+
+        if (!holes.Exists(hole => network.Contains(hole.BaseAddress)))
+            return [network];
+
+        var length = network.PrefixLength + 1;
+        var middle = IPAddress.Parse(ClusterRanges.Address(network.ToString(), 1u << (32 - length)));
+        return Except(new IPNetwork(network.BaseAddress, length), holes).Concat(Except(new IPNetwork(middle, length), holes));
+    }
+
     private static (uint First, uint Last) OfHosts((uint First, uint Last) all) => all.First == all.Last ? all
         : (all.First % 256 == 0 ? all.First + 1 : all.First, all.Last % 256 == 255 ? all.Last - 1 : all.Last);
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net.Sockets;
 using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
@@ -66,6 +67,7 @@ internal sealed class InitCommand(TimeProvider time)
             throw new CommandException("--api-address none cannot be combined with --restore; afterwards, run: mk init --api-address none");
         if (isRestore && result.GetValue(_disable) is ["none"])
             throw new CommandException("--disable none cannot be combined with --restore; afterwards, run: mk init --disable none");
+        if (isRestore) RequireNoRemoval(result);
         var spec = saved is null ? await NewAsync(result, paths, cancellationToken)
             : Change(result, saved.Cluster.Spec.On(saved.Machine with { Address = _machine.Address(result) ?? saved.Machine.Address }));
         MachineNetwork.CheckPool(spec.Machine!.LoadBalancerPool);
@@ -75,10 +77,22 @@ internal sealed class InitCommand(TimeProvider time)
             User = await SudoUser.FindAsync(cancellationToken),
         }, time);
         await new FlagChange(member.Cluster, saved?.Cluster.Spec, progress).CheckAsync(cancellationToken);
+        new DroppedSettings(result, progress).ReportFlags(saved?.Cluster.Spec ?? spec, spec);
         await Console.Out.WriteLineAsync(saved is null ? await CreateAsync(result, member, progress, cancellationToken)
             : isRestore ? await StartAsync(result, member.With(saved.Cluster.Spec with { ComponentFlags = spec.ComponentFlags }), progress,
                 cancellationToken)
             : await ChangeAsync(result, member.With(saved.Cluster.Spec), progress, cancellationToken), CancellationToken.None);
+    }
+
+    /// <summary>The lists of a backup are not known yet when the options are applied, so they can only get more entries.</summary>
+    private void RequireNoRemoval(ParseResult result)
+    {
+        foreach (var option in _networks.OfMachines.OfType<Option<string[]>>().Append(_pool).Append(_disable))
+        {
+            var removal = ListChange.Split(result.GetValue(option)).Find(ListChange.IsRemoval);
+            if (removal is not null)
+                throw new CommandException($"{option.Name} {removal} cannot be combined with --restore; give it to `mk init` afterwards");
+        }
     }
 
     private async Task<ClusterSpec> NewAsync(ParseResult result, ClusterPaths paths, CancellationToken cancellationToken)
@@ -152,7 +166,7 @@ internal sealed class InitCommand(TimeProvider time)
         var wanted = Change(result, member.Cluster.Spec);
         var hasNewFlags = Component.All.Any(component => component.Differs(member.Cluster.Spec, wanted));
         member = await new MachineFlags(member, progress, time).StartNodeAsync(wanted, cancellationToken);
-        await using var admin = member.Cluster.Connect();
+        await using var admin = member.Cluster.ConnectPatiently();
         var record = (await ClusterRecord.FindAsync(admin, cancellationToken))!;
         var changed = member.With(Change(result, record.Settings.ApplyTo(member.Cluster.Spec)));
         await JoinChecks.RequireFreeNamesAsync(admin, record, changed.Machine.TlsSans, cancellationToken);
@@ -163,6 +177,7 @@ internal sealed class InitCommand(TimeProvider time)
         var bucket = await _backups.CheckAsync(result, member.Paths, mustBeEmpty: !isOwnBucket, cancellationToken);
         var upgrade = new MachineUpgrade(member, changed, progress, time);
         await upgrade.CheckAsync(isNewPackage: false, cancellationToken);
+        new DroppedSettings(result, progress).ReportLists(record.Settings.ApplyTo(member.Cluster.Spec), changed.Cluster.Spec);
         if (result.GetValue(_podNetwork) is not null)
             await new PodNetworkSetup(changed.Cluster, progress, time).ChangeAsync(admin, record.Settings, cancellationToken);
         bucket?.Save(member.Paths);

@@ -45,7 +45,8 @@ internal sealed class JoinCommand(TimeProvider time)
         var saved = Member.Find(paths, time);
         if (saved is null) MachineFolder.RequireUnused(paths);
         var own = await ClusterDiscovery.ReachAsync(server.Host, server.Port, cancellationToken);
-        var cluster = await progress.StepAsync("cluster", () => new ClusterDiscovery(server, token, time).RunAsync(cancellationToken),
+        var discovery = new ClusterDiscovery(server, token, time) { Timeout = timeout };
+        var cluster = await progress.StepAsync("cluster", () => discovery.RunAsync(cancellationToken),
             found => $"verified; its control plane is {Member.Names(found.Record.ControlPlane)}");
         var spec = saved?.Cluster.Spec
             ?? cluster.Record.Settings.ApplyTo(_machine.New(result, result.GetValue(_controlPlane), own.ToString()));
@@ -56,6 +57,7 @@ internal sealed class JoinCommand(TimeProvider time)
             User = await SudoUser.FindAsync(cancellationToken),
         }, time);
         await new FlagChange(member.Cluster, saved?.Cluster.Spec, progress).CheckAsync(cancellationToken);
+        new DroppedSettings(result, progress).ReportFlags(spec, member.Cluster.Spec);
         if (saved is null) await new MachineJoin(cluster, token, member, progress, time).RunAsync(cancellationToken);
         else await RepeatAsync(result, cluster, saved, member, progress, cancellationToken);
         // The machine stays a member if these fail, so that the cause can be examined.

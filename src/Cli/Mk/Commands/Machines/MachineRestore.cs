@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Pki;
 
@@ -85,11 +86,11 @@ internal sealed class MachineRestore
         return member.With((settings with
         {
             TlsSans = [.. settings.TlsSans.Union(own.TlsSans)],
-            LoadBalancerPool = hasOwnPool ? own.LoadBalancerPool : settings.LoadBalancerPool,
+            LoadBalancerPool = own.LoadBalancersOnNodes ? [] : AddressPools.Union(settings.LoadBalancerPool, own.LoadBalancerPool),
             LoadBalancersOnNodes = hasOwnPool ? own.LoadBalancersOnNodes : settings.LoadBalancersOnNodes,
-            Disabled = member.Cluster.Spec.Disabled ?? settings.Disabled,
+            Disabled = member.Cluster.Spec.Disabled?.Union(settings.Disabled ?? []).ToList() ?? settings.Disabled,
             ApiAddress = own.ApiAddress ?? (settings.ApiAddress == own.Address ? null : settings.ApiAddress),
-            RegistryMirrors = member.Cluster.Spec.RegistryMirrors ?? settings.RegistryMirrors,
+            RegistryMirrors = NetworkOptions.MergeMirrors(settings.RegistryMirrors, member.Cluster.Spec.RegistryMirrors),
             Backups = new BackupSpec
             {
                 Url = own.Backups.Url ?? settings.Backups.Url ?? bucketUrl,
@@ -102,7 +103,7 @@ internal sealed class MachineRestore
     {
         var takeover = new ControlPlaneTakeover(member, progress, time);
         await takeover.RunAsync(cancellationToken);
-        await using var admin = member.Cluster.Connect();
+        await using var admin = member.Cluster.ConnectPatiently();
         await ClusterRecord.PublishAsync(admin, ClusterSettings.Of(member.Cluster.Spec, member.Paths), cancellationToken);
         await takeover.RemindOfWorkersAsync(cancellationToken);
         var volumes = await admin.Resource<PersistentVolume>().ListAsync(null, null, cancellationToken);

@@ -1,6 +1,6 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Network;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 
@@ -12,20 +12,23 @@ internal sealed class PoolOption : Option<string[]>
     public PoolOption() : base("--load-balancer-pool")
     {
         Description = "free addresses for Services of type LoadBalancer, such as 192.168.1.240-192.168.1.250; "
-            + $"{Nodes} (default) uses those of the nodes; none removes them";
+            + $"adds to the earlier ones, `RANGE-` removes some, and `none` all; {Nodes} (default) uses those of the nodes";
         HelpName = "CIDR|RANGE";
     }
 
-    public MachineSpec Apply(ParseResult result, MachineSpec machine) =>
-        (result.GetValue(this) ?? []).SelectMany(list => list.Split(',')).ToArray() switch
+    public MachineSpec Apply(ParseResult result, MachineSpec machine)
+    {
+        var values = ListChange.Split(result.GetValue(this));
+        if (values is [Nodes])
+            return machine with { LoadBalancersOnNodes = true, LoadBalancerPool = [] };
+
+        if (values.Contains(Nodes))
+            throw new CommandException($"{Name} {Nodes} cannot be combined with other values");
+
+        return machine with
         {
-            [] => machine,
-            [Nodes] => machine with { LoadBalancersOnNodes = true, LoadBalancerPool = [] },
-            var pools when pools.Contains(Nodes) => throw new CommandException($"{Name} {Nodes} cannot be combined with other values"),
-            var pools => machine with
-            {
-                LoadBalancersOnNodes = false,
-                LoadBalancerPool = [.. pools.Except(["none"]).SelectMany(AddressPools.Networks).Distinct()],
-            },
+            LoadBalancersOnNodes = machine.LoadBalancersOnNodes && values.TrueForAll(ListChange.IsRemoval),
+            LoadBalancerPool = PoolChange.Apply(machine.LoadBalancerPool, values),
         };
+    }
 }

@@ -11,7 +11,7 @@ namespace MiniKube.Cli.Mk.Commands.Simulated;
 internal sealed class SimulatedOptions(ComponentOptions components)
 {
     public const string Flag = ClusterChoice.SimulatedFlag;
-    private const string None = ComponentOptions.None;
+    private const string None = ListChange.None;
 
     private readonly Option<bool?> _simulated = new(Flag)
     {
@@ -57,23 +57,37 @@ internal sealed class SimulatedOptions(ComponentOptions components)
 
     public SimulationSpec Apply(ParseResult result, SimulationSpec spec) => spec with
     {
-        Controllers = ComponentOptions.Values(result, _controllers) is { } lists ? [.. CommaLists.Split(lists)] : spec.Controllers,
+        Controllers = MergeControllers(result, spec.Controllers),
         CertManager = result.GetValue(_certManager) ?? spec.CertManager,
         DisableScheduler = result.GetValue(_noScheduler) ?? spec.DisableScheduler,
-        LoadBalancerPool = ComponentOptions.Values(result, _pool) switch
-        {
-            null => spec.LoadBalancerPool,
-            [] => null,
-            var pools => string.Join(',', pools),
-        },
+        LoadBalancerPool = MergePool(result, spec.LoadBalancerPool),
         Gpus = result.GetValue(_gpus) switch
         {
             null => spec.Gpus,
             None => null,
             var gpus => gpus,
         },
-        ApiServerFlags = components.Flags(result, ProcessKind.ApiServer) ?? spec.ApiServerFlags,
-        SchedulerFlags = components.Flags(result, ProcessKind.Scheduler) ?? spec.SchedulerFlags,
-        ControllerManagerFlags = components.Flags(result, ProcessKind.ControllerManager) ?? spec.ControllerManagerFlags,
+        ApiServerFlags = components.Merge(result, ProcessKind.ApiServer, spec.ApiServerFlags),
+        SchedulerFlags = components.Merge(result, ProcessKind.Scheduler, spec.SchedulerFlags),
+        ControllerManagerFlags = components.Merge(result, ProcessKind.ControllerManager, spec.ControllerManagerFlags),
     };
+
+    private IReadOnlyList<string> MergeControllers(ParseResult result, IReadOnlyList<string> saved)
+    {
+        List<string> values = [.. CommaLists.Split(result.GetValue(_controllers))];
+        if (values is [None])
+            return [];
+
+        if (values.Exists(value => value.Trim('-', ' ') is "" or None))
+            throw new CommandException($"{_controllers.Name} needs values that are not empty, or only `{None}`");
+
+        return FlagMerge.MergeControllers(saved, values);
+    }
+
+    /// <summary>The pool is saved as it was typed, so a removal must repeat a whole network or range.</summary>
+    private string? MergePool(ParseResult result, string? saved)
+    {
+        var pool = ListChange.Apply(ListChange.Split([saved ?? ""]), ListChange.Split(result.GetValue(_pool)));
+        return pool.Count > 0 ? string.Join(',', pool) : null;
+    }
 }
