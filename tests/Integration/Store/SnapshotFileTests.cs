@@ -1,3 +1,4 @@
+using System.Globalization;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
@@ -73,7 +74,7 @@ public sealed class SnapshotFileTests : IDisposable
         await after.StartAsync();
         var now = await after.GetAsync("k/0001");
         Assert.Equal(old.Kvs, now.Kvs);
-        Assert.Equal(old.Header.Revision + 1_000_000_000, now.Header.Revision);
+        Assert.True(now.Header.Revision > old.Header.Revision + 1_000_000_000);
         Assert.NotEqual(old.Header.ClusterId, now.Header.ClusterId);
 
         using var watch = new Etcdserverpb.Watch.WatchClient(after.Channel).Watch();
@@ -98,13 +99,16 @@ public sealed class SnapshotFileTests : IDisposable
     {
         await using var before = await StartOursAsync();
         await before.EtcdctlAsync("snapshot", "save", _folder["s.db"]);
-        async Task<string[]> RestoreAsync(string folder, string flag) => (await Tool.RunAsync(
-            OurMember.Binary, ["snapshot", "restore", _folder["s.db"], $"--data-dir={_folder[folder]}", flag])).Require().Trim().Split(' ');
+        async Task<string[]> RestoreAsync(string folder, params string[] flags) => (await Tool.RunAsync(
+            OurMember.Binary, ["snapshot", "restore", _folder["s.db"], $"--data-dir={_folder[folder]}", .. flags]))
+            .Require().Trim().Split(' ');
 
-        var first = await RestoreAsync("first", "--bump-from-revision=0");
-        var second = await RestoreAsync("second", $"--bump-from-revision={first[^1]}");
+        var first = await RestoreAsync("first");
+        var second = await RestoreAsync("second");
+        var chosen = await RestoreAsync("chosen", "--bump-from-revision=500", "--bump-revision=7");
 
-        Assert.Equal(("1000000001", "2000000001"), (first[^1], second[^1]));
+        Assert.True(long.Parse(second[^1], CultureInfo.InvariantCulture) > long.Parse(first[^1], CultureInfo.InvariantCulture));
+        Assert.Equal("507", chosen[^1]);
         Assert.NotEqual(first[^3], second[^3]);
     }
 
@@ -137,6 +141,20 @@ public sealed class SnapshotFileTests : IDisposable
         Assert.Equal("1", (await b.GetAsync("after")).Kvs[0].Value.ToStringUtf8());
         var hashes = await Task.WhenAll(new[] { a, b }.Select(m => m.Maintenance.HashKVAsync(new HashKVRequest()).ResponseAsync));
         Assert.Equal(hashes[0].Hash, hashes[1].Hash);
+
+        // The same commands give the same files again, but not the same revisions.
+        var used = (await b.GetAsync("after")).Header.Revision;
+        foreach (var (name, member) in new[] { ("a", a), ("b", b) })
+        {
+            await member.KillAsync();
+            Directory.Delete(member.DataFolder, recursive: true);
+            (await Tool.RunAsync(OurMember.Binary, ["snapshot", "restore", _folder["s.db"], .. Flags(name, member)])).Require();
+        }
+
+        await Task.WhenAll(a.StartAsync(Flags("a", a)), b.StartAsync(Flags("b", b)));
+        var again = await b.GetAsync("after");
+        Assert.Empty(again.Kvs);
+        Assert.True(again.Header.Revision > used);
     }
 
     [Fact]

@@ -8,7 +8,7 @@ namespace MiniKube.ControlPlane.Store.Backups;
 
 /// <summary>
 /// The folder of backups: saved snapshots (<c>*.db</c>), each with a record (<c>*.db.json</c>) and perhaps an attachment. A file gets its
-/// final name only when it is complete and durable. Several members can share a folder.
+/// final name only when it is complete and durable. Several members, and several clusters, can share a folder.
 /// </summary>
 internal sealed partial class BackupCatalog
 {
@@ -29,11 +29,22 @@ internal sealed partial class BackupCatalog
 
     public string PathOf(string file) => Path.Combine(_folder, file);
 
-    public static string NameFor(DateTimeOffset takenAt, long revision) =>
-        string.Create(CultureInfo.InvariantCulture, $"store-{takenAt.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}-r{revision}{Suffix}");
+    public static string NameFor(DateTimeOffset takenAt, long revision, ulong clusterId) =>
+        string.Create(CultureInfo.InvariantCulture, $"store-{takenAt.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}-r{revision}-{clusterId:x}{Suffix}");
 
-    /// <summary>Whether a name is from <see cref="NameFor"/>.</summary>
+    /// <summary>Whether a name is from <see cref="NameFor"/>, or from an earlier release, whose names lack the cluster.</summary>
     public static bool IsScheduled(string file) => ScheduledName().IsMatch(file);
+
+    /// <summary>The cluster in the name of a scheduled backup, or of a file that belongs to one; 0 if the name has none.</summary>
+    public static ulong ClusterInName(string file)
+    {
+        var cluster = ScheduledName().Match(file.Split('.')[0] + Suffix).Groups["cluster"];
+        return cluster.Success ? Convert.ToUInt64(cluster.Value, 16) : 0;
+    }
+
+    /// <summary>Describes a backup whose record is missing or damaged.</summary>
+    public static BackupRecord WithoutRecord(string file, DateTimeOffset modifiedAt, long size) =>
+        new() { File = file, TakenAt = modifiedAt, Size = size, ClusterId = ClusterInName(file) };
 
     /// <summary>
     /// All backups, newest first. A backup without a record, for example one that was copied here by hand, is described by its file alone.
@@ -62,7 +73,7 @@ internal sealed partial class BackupCatalog
         }
 
         var alone = new FileInfo(PathOf(file));
-        return alone.Exists ? new BackupRecord { File = file, TakenAt = alone.LastWriteTimeUtc, Size = alone.Length } : null;
+        return alone.Exists ? WithoutRecord(file, alone.LastWriteTimeUtc, alone.Length) : null;
     }
 
     /// <summary>Writes a backup and its record. If this fails, nothing is left.</summary>
@@ -150,6 +161,6 @@ internal sealed partial class BackupCatalog
         BufferSize = 128 << 10,
     }.WithMode(FileModes.PrivateFile));
 
-    [GeneratedRegex(@"^store-\d{8}T\d{6}Z-r\d+\.db$")]
+    [GeneratedRegex(@"^store-\d{8}T\d{6}Z-r\d+(-(?<cluster>[0-9a-f]{1,16}))?\.db$")]
     private static partial Regex ScheduledName();
 }

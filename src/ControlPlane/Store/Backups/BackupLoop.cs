@@ -12,7 +12,8 @@ internal sealed record BackupSchedule(TimeSpan Interval, BackupRetention Retenti
 /// <summary>
 /// Runs on the leader: takes a backup when the newest one in the folder is older than the interval, has it verified by a restore drill,
 /// uploads it, and deletes old ones. It relies on the contents of the folder only, so that a new leader continues where the old one
-/// stopped. One with a folder of its own therefore begins with a backup, and an unreachable bucket delays none.
+/// stopped. One with a folder of its own therefore begins with a backup, and an unreachable bucket delays none. It ignores the backups of
+/// other clusters, including those that this one was restored from.
 /// </summary>
 internal sealed class BackupLoop
 {
@@ -109,7 +110,7 @@ internal sealed class BackupLoop
     {
         try
         {
-            var backups = _catalog.List();
+            var backups = _catalog.List().Where(_taker.Cluster.Owns).ToList();
             // The drill may have been run by hand, by another leader, or before a restart.
             _lastProven.Set(backups.Where(b => b.Failure is null).Max(b => b.ProvenAt)?.ToUnixTimeSeconds() ?? 0);
             if (Scheduled(backups) is [{ } newest, ..] && _time.GetUtcNow() - newest.TakenAt < _schedule.Interval)
@@ -175,13 +176,17 @@ internal sealed class BackupLoop
     private bool IsWaiting(long? failedAt, TimeSpan pause) =>
         failedAt is { } at && _time.GetElapsedTime(at) < (_schedule.Interval < pause ? _schedule.Interval : pause);
 
-    /// <summary>Leaves out backups that were saved by hand, and those that a wrong clock has dated in the future.</summary>
+    /// <summary>Leaves out backups of other clusters, those saved by hand, and those that a wrong clock has dated in the future.</summary>
     private List<BackupRecord> Scheduled(IEnumerable<BackupRecord> backups) =>
-        [.. backups.Where(b => BackupCatalog.IsScheduled(b.File) && b.TakenAt - _time.GetUtcNow() < _schedule.Interval)];
+    [
+        .. backups.Where(_taker.Cluster.Owns)
+            .Where(b => BackupCatalog.IsScheduled(b.File) && b.TakenAt - _time.GetUtcNow() < _schedule.Interval),
+    ];
 
     private void DeleteOld()
     {
-        foreach (var part in _catalog.ListUnfinished(_time.GetUtcNow() - AbandonedAfter)) TryRemove(part);
+        var abandoned = _catalog.ListUnfinished(_time.GetUtcNow() - AbandonedAfter);
+        foreach (var part in abandoned.Where(part => BackupCatalog.ClusterInName(part) == _consensus.ClusterId)) TryRemove(part);
         foreach (var old in _schedule.Retention.ToDelete(Scheduled(_catalog.List()), _time.GetUtcNow()))
         {
             if (TryRemove(old.File)) BackupLog.Removed(_log, old.File);

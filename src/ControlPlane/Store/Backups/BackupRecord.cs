@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using MiniKube.Store.V1;
 
 namespace MiniKube.ControlPlane.Store.Backups;
 
@@ -13,8 +14,20 @@ public sealed record BackupRecord
 
     public required DateTimeOffset TakenAt { get; init; }
 
-    /// <summary>The cluster that was backed up.</summary>
+    /// <summary>The cluster that was backed up; 0 if unknown.</summary>
     public ulong ClusterId { get; init; }
+
+    /// <summary>The addresses of the cluster's members; null if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Hosts { get; init; }
+
+    /// <summary>The clusters that it descends from by restores, its parent first; 0 for an unknown one. Null if none is recorded.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ulong>? Ancestors { get; init; }
+
+    /// <summary>When the cluster was restored from its parent; null if that is not recorded.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? RestoredAt { get; init; }
 
     /// <summary>The member that took it.</summary>
     public ulong MemberId { get; init; }
@@ -49,6 +62,14 @@ public sealed record BackupRecord
 
     /// <summary>Why the last upload failed, or the deletion of old backups that follows it; null if neither did.</summary>
     public string? UploadFailure { get; init; }
+
+    internal BackupRecord With(SavedCluster cluster) => this with
+    {
+        ClusterId = cluster.Id,
+        Hosts = cluster.Hosts.Count > 0 ? [.. cluster.Hosts] : null,
+        Ancestors = cluster.Ancestry?.Ancestors.Count > 0 ? [.. cluster.Ancestry.Ancestors] : null,
+        RestoredAt = ClusterIdentity.Of(cluster.Id, cluster.Ancestry).RestoredAt,
+    };
 }
 
 [JsonSerializable(typeof(IReadOnlyList<BackupRecord>))]

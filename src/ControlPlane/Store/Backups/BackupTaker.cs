@@ -9,6 +9,9 @@ namespace MiniKube.ControlPlane.Store.Backups;
 /// <summary>Takes a backup of the running store, with a record of its contents. Reads and writes continue meanwhile.</summary>
 internal sealed class BackupTaker(IConsensus consensus, StoreStateMachine state, BackupCatalog catalog, TimeProvider time)
 {
+    /// <summary>The cluster that it takes backups of.</summary>
+    public ClusterIdentity Cluster => ClusterIdentity.Of(consensus.ClusterId, state.Ancestry);
+
     /// <exception cref="ConsensusException">There is no quorum, so the backup could miss acknowledged writes.</exception>
     /// <exception cref="IOException">The backup cannot be written.</exception>
     public async Task<BackupRecord> TakeAsync(CancellationToken cancellationToken)
@@ -17,9 +20,9 @@ internal sealed class BackupTaker(IConsensus consensus, StoreStateMachine state,
         var (members, applied, term) = (consensus.Members, consensus.AppliedIndex, consensus.Leader.Term);
         await using var moment = state.CaptureForReading();
         var now = time.GetUtcNow();
-        var file = BackupCatalog.NameFor(now, moment.View.Revision);
-        var snapshot = await OwnThreads.RunAsync(
-            () => new EtcdSnapshotWriter(new SnapshotOrigin(moment, members, applied, term)), cancellationToken);
+        var file = BackupCatalog.NameFor(now, moment.View.Revision, consensus.ClusterId);
+        var origin = new SnapshotOrigin(moment, members, applied, term) { ClusterId = consensus.ClusterId };
+        var snapshot = await OwnThreads.RunAsync(() => new EtcdSnapshotWriter(origin), cancellationToken);
         return await catalog.AddAsync(
             file,
             async target =>
@@ -29,7 +32,6 @@ internal sealed class BackupTaker(IConsensus consensus, StoreStateMachine state,
                 {
                     File = file,
                     TakenAt = now,
-                    ClusterId = consensus.ClusterId,
                     MemberId = consensus.MemberId,
                     Revision = moment.View.Revision,
                     Keys = snapshot.Keys.LiveKeys,
@@ -37,7 +39,7 @@ internal sealed class BackupTaker(IConsensus consensus, StoreStateMachine state,
                     Leases = moment.Leases.Count,
                     KeysHash = snapshot.Keys.Hash,
                     Sha256 = Convert.ToHexStringLower(digest),
-                };
+                }.With(snapshot.Cluster);
             },
             cancellationToken);
     }

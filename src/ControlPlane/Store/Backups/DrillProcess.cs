@@ -39,7 +39,8 @@ internal sealed class DrillProcess(string program, string folder, BackupCatalog 
             var (output, error) = (
                 process.StandardOutput.ReadToEndAsync(cancellationToken), process.StandardError.ReadToEndAsync(cancellationToken));
             await process.WaitForExitAsync(cancellationToken);
-            await output;
+            await Task.WhenAll(output, error);
+            await Task.Yield(); // leaves the thread that polls the sockets and pipes, which the disk must not block
             var record = catalog.Read(file);
             return process.ExitCode == 0 || record.Failure is not null
                 ? record

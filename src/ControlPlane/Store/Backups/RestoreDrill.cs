@@ -41,7 +41,7 @@ internal sealed class RestoreDrill(BackupCatalog catalog, TimeProvider time)
             if (record.Sha256.Length == 0) record = Describe(record, path, digest);
             checks.Add(new DrillCheck("sha256", record.Sha256, digest));
             var options = new RestoreOptions { BumpRevision = 0, Store = new StoreOptions { Name = "drill", DataDir = scratch } };
-            await SnapshotRestore.RestoreAsync(path, options, cancellationToken);
+            await SnapshotRestore.RestoreAsync(path, options, time, cancellationToken);
             await CompareAsync(record, options.Store, checks, cancellationToken);
             var wrong = checks.Where(c => !c.Holds).Select(c => $"{c.What} is {c.Restored}, expected {c.Recorded}").ToList();
             record = wrong.Count == 0
@@ -76,7 +76,7 @@ internal sealed class RestoreDrill(BackupCatalog catalog, TimeProvider time)
             Logs = NullLoggerFactory.Instance,
         };
         await using var consensus = await ConsensusHost.StartAsync(settings, state, new NoPeers(), cancellationToken);
-        await consensus.ReadIndexAsync(cancellationToken);
+        await RepeatWhileSlowAsync(() => consensus.ReadIndexAsync(cancellationToken));
         await using (var moment = state.CaptureForReading())
         {
             var keys = new RevisionBucket(moment.View);
@@ -88,9 +88,30 @@ internal sealed class RestoreDrill(BackupCatalog catalog, TimeProvider time)
         }
 
         if (state.Alarms.IsRaised(AlarmType.Corrupt)) throw new InvalidDataException("the backup was taken during a CORRUPT alarm");
-        var write = StoreCommand.Encode(new PutRequest { Key = Probe, Value = Probe }, Caller.Store);
-        var written = await consensus.ProposeAsync(write, cancellationToken);
-        checks.Add(new DrillCheck("a write", "succeeds", written.Value is PutResponse ? "succeeds" : $"{written.Value}"));
+        await RepeatWhileSlowAsync(async () =>
+        {
+            var write = StoreCommand.Encode(new PutRequest { Key = Probe, Value = Probe }, Caller.Store);
+            var written = await consensus.ProposeAsync(write, cancellationToken);
+            checks.Add(new DrillCheck("a write", "succeeds", written.Value is PutResponse ? "succeeds" : $"{written.Value}"));
+        });
+    }
+
+    /// <summary>The temporary member has no peers, so only a slow machine delays it. That says nothing about the backup.</summary>
+    internal static async Task RepeatWhileSlowAsync(Func<Task> request)
+    {
+        while (true)
+        {
+            try
+            {
+                await request();
+                return;
+            }
+            catch (ConsensusException e) when (
+                e.Failure is ConsensusFailure.NoLeader or ConsensusFailure.Timeout or ConsensusFailure.LeaderLost)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, CancellationToken.None);
+            }
+        }
     }
 
     private static DrillCheck Check(string what, long recorded, long restored) => new(what, $"{recorded}", $"{restored}");
@@ -100,7 +121,7 @@ internal sealed class RestoreDrill(BackupCatalog catalog, TimeProvider time)
     {
         using var snapshot = new EtcdSnapshotReader(path);
         var keys = new RevisionBucket(snapshot.View);
-        return record with
+        return (snapshot.Cluster.Id == 0 ? record : record.With(snapshot.Cluster)) with
         {
             Sha256 = digest,
             Revision = snapshot.View.Revision,

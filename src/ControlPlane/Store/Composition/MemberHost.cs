@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.Store.Backups;
 using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Consensus.Peers;
 using MiniKube.ControlPlane.Store.Integrity;
@@ -49,6 +50,7 @@ internal static class MemberHost
         DataMarker.Write(options);
         if (options.ChecksAtStart)
             await new InitialCorruptCheck(consensus, consensus, state, time, log).RunAsync(cancellationToken);
+        await RestoredMembers.CompleteRestoreAsync(consensus, state, time, cancellationToken);
         await using var server = new StoreServer(options, new StoreParts(consensus, state, watches, metrics), logs, time);
         await new LoopGroup(time)
             .Add("consensus", stop => consensus.Completion.WaitAsync(stop))

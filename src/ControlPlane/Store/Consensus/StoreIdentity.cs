@@ -58,7 +58,11 @@ internal sealed record StoreIdentity(ulong ClusterId, Member Self, ImmutableArra
                 .OrderBy(m => m.Id),
         ];
         var id = founders.Single(f => f.Name == options.Name).Id;
-        return new StoreIdentity(MemberIds.ForCluster(founders.Select(f => f.Id)), self with { Id = id }, founders);
+
+        // Unlike etcd: backups are told apart by the cluster's ID, and another cluster can have the same address and token.
+        var isRandom = founders.Length == 1 && options.BackupDir.Length > 0;
+        var cluster = isRandom ? (ulong)Random.Shared.NextInt64(1, long.MaxValue) : MemberIds.ForCluster(founders.Select(f => f.Id));
+        return new StoreIdentity(cluster, self with { Id = id }, founders);
     }
 
     private static async Task<StoreIdentity> JoinAsync(

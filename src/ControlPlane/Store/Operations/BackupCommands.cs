@@ -74,11 +74,11 @@ internal static class BackupCommands
         {
             "json" => JsonSerializer.Serialize(backups, BackupJson.Default.IReadOnlyListBackupRecord) + "\n",
             "table" => Columns.Format(
-                ["BACKUP", "AGE", "REVISION", "KEYS", "SIZE", "STATE", copy is null ? "" : "S3"],
+                ["BACKUP", "AGE", "REVISION", "KEYS", "SIZE", "CLUSTER", "STATE", copy is null ? "" : "S3"],
                 backups.Select(b => new[]
                 {
-                    b.File, Age(now - b.TakenAt), Known(b, b.Revision), Known(b, b.Keys), Text(b.Size), State(b, now),
-                    copy?.Invoke(b) ?? "",
+                    b.File, Age(now - b.TakenAt), Known(b, b.Revision), Known(b, b.Keys), Text(b.Size),
+                    b.ClusterId == 0 ? "?" : $"{b.ClusterId:x}", State(b, now), copy?.Invoke(b) ?? "",
                 })),
             _ => throw new InvalidOperationException($"unknown output format {format}, expected table or json"),
         };

@@ -63,9 +63,18 @@ internal static class BucketCommands
     {
         var bound = FlagBinder.Bind<FetchOptions>("mk-store fetch", args, "ETCD");
         if (bound.Options is not { } options) return bound.Report();
-        var record = await FetchAsync(source, options, time, CancellationToken.None);
-        Console.WriteLine(JsonSerializer.Serialize(record, BackupJson.Default.BackupRecord));
-        return 0;
+        try
+        {
+            var record = await FetchAsync(source, options, time, CancellationToken.None);
+            Console.WriteLine(JsonSerializer.Serialize(record, BackupJson.Default.BackupRecord));
+            return 0;
+        }
+        catch (SeveralClustersException e)
+        {
+            await Console.Error.WriteLineAsync($"Error: {e.Message}");
+            Console.WriteLine(string.Join('\n', e.Sources));
+            return SeveralClustersException.ExitCode;
+        }
     }
 
     /// <summary>Prints how many backups the bucket has.</summary>
@@ -90,7 +99,7 @@ internal static class BucketCommands
         var retention = options.Retention.Length == 0 ? null : BackupRetention.Parse(options.Retention)
             ?? throw new InvalidOperationException($"--backup-retention {options.Retention} is neither a count nor a duration");
         var folder = BackupCommands.Open(options.BackupDir);
-        var file = Choose(folder.List(), options.Backup, options.BackupDir, backups => backups[0]).File;
+        var file = Choose(folder.List(), options.Backup, options.BackupDir, (backups, _) => backups[0]).File;
         try
         {
             using var bucket = options.Bucket.Open();
@@ -142,15 +151,24 @@ internal static class BucketCommands
     }
 
     private static BackupRecord Choose(IReadOnlyList<BackupRecord> backups, string name, string place,
-        Func<IReadOnlyList<BackupRecord>, BackupRecord> byDefault)
+        Func<IReadOnlyList<BackupRecord>, string, BackupRecord> byDefault)
     {
         if (backups.Count == 0) throw new InvalidOperationException($"there is no backup in {place}");
-        return name.Length == 0 ? byDefault(backups) : backups.FirstOrDefault(b => b.File == name)
+        return name.Length == 0 ? byDefault(backups, place) : backups.FirstOrDefault(b => b.File == name)
             ?? throw new InvalidOperationException($"there is no backup {name} in {place}; the newest is {backups[0].File}");
     }
 
-    /// <summary>The newest proven backup; if there is none, the newest that has not been drilled.</summary>
-    private static BackupRecord Best(IReadOnlyList<BackupRecord> backups) =>
-        backups.Where(b => b.Failure is null).OrderBy(b => b.ProvenAt is null).FirstOrDefault()
-        ?? throw new InvalidOperationException($"all backups have failed their drill; to use one anyway, name it: {backups[0].File}");
+    /// <exception cref="SeveralClustersException">The user has to choose.</exception>
+    private static BackupRecord Best(IReadOnlyList<BackupRecord> backups, string place)
+    {
+        var clusters = BackupChoice.Candidates(backups);
+        if (clusters.Count > 1)
+        {
+            throw new SeveralClustersException(place, clusters);
+        }
+
+        var best = BackupChoice.Best(clusters[0]);
+        return best.Failure is null ? best : throw new InvalidOperationException(
+            $"all backups of the latest cluster have failed their drill; to use one anyway, name it: {best.File}");
+    }
 }

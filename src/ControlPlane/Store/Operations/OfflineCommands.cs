@@ -18,6 +18,7 @@ internal static class OfflineCommands
         ["upload", .. var rest] => GuardAsync(() => BucketCommands.UploadAsync(rest, TimeProvider.System)),
         ["fetch", var source, .. var rest] => GuardAsync(() => BucketCommands.FetchAsync(source, rest, TimeProvider.System)),
         ["check-bucket", .. var rest] => GuardAsync(() => BucketCommands.CheckAsync(rest)),
+        ["other-clusters", .. var rest] => GuardAsync(() => OtherClusters.RunAsync(rest, TimeProvider.System)),
         ["inspect", .. var rest] => GuardAsync(() => RecoverCommands.InspectAsync(rest)),
         ["recover", .. var rest] => GuardAsync(() => RecoverCommands.RecoverAsync(rest)),
         _ => null,

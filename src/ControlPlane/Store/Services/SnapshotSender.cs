@@ -18,8 +18,8 @@ internal static class SnapshotSender
         await node.BarrierAsync();
         var (members, applied, term) = (node.Consensus.Members, node.Consensus.AppliedIndex, node.Consensus.Leader.Term);
         await using var state = node.State.CaptureForReading();
-        var snapshot = await OwnThreads.RunAsync(
-            () => new EtcdSnapshotWriter(new SnapshotOrigin(state, members, applied, term)), cancellationToken);
+        var origin = new SnapshotOrigin(state, members, applied, term) { ClusterId = node.Consensus.ClusterId };
+        var snapshot = await OwnThreads.RunAsync(() => new EtcdSnapshotWriter(origin), cancellationToken);
         await using var blobs = new BlobStream(responses, snapshot.Length);
         await snapshot.WriteAsync(blobs, cancellationToken);
     }

@@ -86,7 +86,8 @@ internal sealed class StateReader(Stream source, Action<KeyVersion, ReadOnlySpan
             : AuthState.FromRecord(AuthRecord.Parser.ParseFrom(Take(ref frame, TakeInt(ref frame))));
         var renewals = new (long, long)[frame.IsEmpty ? 0 : TakeCount(ref frame, 16)];
         for (var i = 0; i < renewals.Length; i++) renewals[i] = (TakeLong(ref frame), TakeLong(ref frame));
-        return new StateHead(revision, compacted, alarms, leases, auth) { Renewals = renewals };
+        var ancestry = Ancestry.Parser.ParseFrom(frame);
+        return new StateHead(revision, compacted, alarms, leases, auth) { Renewals = renewals, Ancestry = ancestry };
     }
 
     private static KeyVersion ParseVersion(ReadOnlySpan<byte> frame) => new(

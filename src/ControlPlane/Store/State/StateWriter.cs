@@ -4,6 +4,7 @@ using Etcdserverpb;
 using Google.Protobuf;
 using MiniKube.ControlPlane.Store.Auth;
 using MiniKube.ControlPlane.Store.Mvcc;
+using MiniKube.Store.V1;
 
 namespace MiniKube.ControlPlane.Store.State;
 
@@ -12,9 +13,12 @@ internal sealed record StateHead(
     long Revision, long CompactRevision, IReadOnlyList<AlarmMember> Alarms, IReadOnlyList<(long Id, long Ttl)> Leases, AuthState Auth)
 {
     /// <summary>
-    /// How often each lease was renewed; leases that never were are left out. Written last, because older versions do not have it.
+    /// How often each lease was renewed; leases that never were are left out. Written late, because older versions do not have it.
     /// </summary>
     public IReadOnlyList<(long Id, long Count)> Renewals { get; init; } = [];
+
+    /// <summary>Fills the rest of the frame, which older versions ignore.</summary>
+    public Ancestry Ancestry { get; init; } = new();
 }
 
 /// <summary>
@@ -63,9 +67,11 @@ internal static class StateWriter
     private static void WriteHead(ArrayBufferWriter<byte> buffer, StateHead head)
     {
         var auth = head.Auth.ToRecord().ToByteArray();
+        var ancestry = head.Ancestry.ToByteArray();
         WriteInt(
             buffer,
-            (8 * 2) + 4 + (12 * head.Alarms.Count) + 4 + (16 * head.Leases.Count) + 4 + auth.Length + 4 + (16 * head.Renewals.Count));
+            (8 * 2) + 4 + (12 * head.Alarms.Count) + 4 + (16 * head.Leases.Count) + 4 + auth.Length + 4 + (16 * head.Renewals.Count)
+                + ancestry.Length);
         WriteLong(buffer, head.Revision);
         WriteLong(buffer, head.CompactRevision);
         WriteInt(buffer, head.Alarms.Count);
@@ -90,6 +96,8 @@ internal static class StateWriter
             WriteLong(buffer, id);
             WriteLong(buffer, count);
         }
+
+        buffer.Write(ancestry);
     }
 
     /// <returns>The number of versions that must follow.</returns>

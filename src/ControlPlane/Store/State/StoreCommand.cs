@@ -23,6 +23,7 @@ internal enum CommandKind : byte
 
     /// <summary>Ends a lease that has expired, unless it was renewed in the meantime.</summary>
     LeaseExpire = 9,
+    CompleteRestore = 10,
     AuthEnable = 20,
     AuthDisable = 21,
     GrantToken = 22,
@@ -95,6 +96,7 @@ internal static class StoreCommand
             CommandKind.LeaseRenew => LeaseKeepAliveRequest.Parser.ParseFrom(body),
             CommandKind.Alarm => AlarmRequest.Parser.ParseFrom(body),
             CommandKind.LeaseExpire => LeaseEnd.Parser.ParseFrom(body),
+            CommandKind.CompleteRestore => RestoreCompletion.Parser.ParseFrom(body),
             _ => DecodeAuth(kind, body),
         };
     }
@@ -110,6 +112,7 @@ internal static class StoreCommand
         LeaseRevokeRequest => CommandKind.LeaseRevoke,
         LeaseEnd => CommandKind.LeaseExpire,
         AlarmRequest => CommandKind.Alarm,
+        RestoreCompletion => CommandKind.CompleteRestore,
         AuthEnableRequest => CommandKind.AuthEnable,
         AuthDisableRequest => CommandKind.AuthDisable,
         TokenGrant => CommandKind.GrantToken,

@@ -13,7 +13,7 @@ internal sealed partial class StoreStateMachine
     public ISnapshotSource CaptureSnapshot()
     {
         _keys.Publish();
-        return new StateSnapshot(_keys.Pin(), _leases.All(), _alarms.All, _auth.State) { Renewals = _leases.Renewals() };
+        return new StateSnapshot(_keys.Pin(), _leases.All(), _alarms.All, _auth.State, _ancestry) { Renewals = _leases.Renewals() };
     }
 
     /// <summary>
@@ -23,7 +23,7 @@ internal sealed partial class StoreStateMachine
     public StateSnapshot CaptureForReading()
     {
         var (keys, leases) = _leases.Capture(_keys.Pin);
-        return new StateSnapshot(keys, leases, _alarms.All, _auth.State) { Renewals = _leases.Renewals() };
+        return new StateSnapshot(keys, leases, _alarms.All, _auth.State, _ancestry) { Renewals = _leases.Renewals() };
     }
 
     /// <inheritdoc/>
@@ -61,6 +61,7 @@ internal sealed partial class StoreStateMachine
         Clock.Clear();
         _alarms.Replace(head.Alarms);
         _auth.Replace(head.Auth);
+        _ancestry = head.Ancestry;
         foreach (var (id, ttl) in head.Leases)
         {
             _leases.Grant(id, ttl);

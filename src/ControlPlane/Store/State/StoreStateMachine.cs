@@ -103,6 +103,7 @@ internal sealed partial class StoreStateMachine : IStateMachine, IHashedState, I
         LeaseRevokeRequest revocation => Revoke(revocation),
         LeaseEnd end => Expire(end),
         AlarmRequest alarm => Alarm(alarm),
+        RestoreCompletion completion => CompleteRestore(completion),
         _ => (object?)_auth.Apply(request) ?? new AuthDone(_keys.Revision, index),
     };
 

@@ -51,7 +51,7 @@ public sealed class BackupLoopTests : IDisposable
     [Fact]
     public async Task Old_backups_are_deleted_although_no_new_one_can_be_taken()
     {
-        for (var age = 1; age <= 4; age++) Add(BackupCatalog.NameFor(_time.GetUtcNow() - (age * Hour), 1), -age * Hour);
+        for (var age = 1; age <= 4; age++) Add(BackupCatalog.NameFor(_time.GetUtcNow() - (age * Hour), 1, 0xC1), -age * Hour);
         _consensus.Failing = ConsensusFailure.Timeout;
         await _loop.CheckAsync(default);
         Assert.Equal(2, _catalog.List().Count);
@@ -91,7 +91,7 @@ public sealed class BackupLoopTests : IDisposable
     [Fact]
     public async Task A_backup_from_the_future_neither_stops_nor_replaces_new_ones()
     {
-        Add(BackupCatalog.NameFor(_time.GetUtcNow() + (100 * Hour), 1), 100 * Hour);
+        Add(BackupCatalog.NameFor(_time.GetUtcNow() + (100 * Hour), 1, _consensus.ClusterId), 100 * Hour);
         await RunAsync(hours: 4);
         Assert.Equal(2, _catalog.List().Count(b => b.TakenAt < _time.GetUtcNow()));
     }
@@ -99,7 +99,7 @@ public sealed class BackupLoopTests : IDisposable
     [Fact]
     public async Task An_interrupted_backup_is_deleted_unless_it_may_still_be_written()
     {
-        var (abandoned, current) = (Add("store-1.db.part", -Hour), Add("store-2.db.part", TimeSpan.Zero));
+        var (abandoned, current) = (Add(Part(1), -Hour), Add(Part(2), TimeSpan.Zero));
         await _loop.CheckAsync(default);
         Assert.Equal((false, true), (File.Exists(abandoned), File.Exists(current)));
     }
@@ -108,8 +108,8 @@ public sealed class BackupLoopTests : IDisposable
     public async Task A_file_that_cannot_be_deleted_stops_neither_backups_nor_other_deletions()
     {
         // Permissions do not stop root, but a folder in the place of the record does.
-        Directory.CreateDirectory(Add("store-1.db.part", -Hour) + ".json");
-        for (var age = 1; age <= 4; age++) Add(BackupCatalog.NameFor(_time.GetUtcNow() - (age * Hour), 1), -age * Hour);
+        Directory.CreateDirectory(Add(Part(1), -Hour) + ".json");
+        for (var age = 1; age <= 4; age++) Add(BackupCatalog.NameFor(_time.GetUtcNow() - (age * Hour), 1, 0xC1), -age * Hour);
         await _loop.CheckAsync(default);
         Assert.Equal([_time.GetUtcNow(), _time.GetUtcNow() - Hour], _catalog.List().Select(b => b.TakenAt));
     }
@@ -124,6 +124,33 @@ public sealed class BackupLoopTests : IDisposable
         await Assert.ThrowsAsync<InvalidDataException>(() => new DrillProcess(program, _folder, _catalog).RunAsync("a.db", default));
         Assert.False(File.Exists(Assert.Single(await File.ReadAllLinesAsync(program + ".made"))));
     }
+
+    [Fact]
+    public async Task Only_backups_that_are_proven_to_be_its_own_are_deleted()
+    {
+        const string OldName = "store-19990101T000000Z-r";
+        var (other, twin) = (BackupCatalog.NameFor(_time.Start, 1, 0xC2), BackupCatalog.NameFor(_time.Start, 2, _consensus.ClusterId));
+        string[] kept = [Add(other, TimeSpan.Zero), Add(other + ".part", -Hour), Add(twin, -Hour), Add(OldName + "1.db", -Hour)];
+        var ownOfOldRelease = Add(OldName + "2.db", -Hour);
+        var record = _catalog.Read(twin);
+        await _catalog.PutAsync(record with { RestoredAt = _time.Start - (2 * Hour) }, default);
+        await _catalog.PutAsync(record with { File = OldName + "2.db" }, default);
+
+        await RunAsync(hours: 4);
+
+        Assert.All(kept, file => Assert.True(File.Exists(file), file));
+        Assert.False(File.Exists(ownOfOldRelease));
+    }
+
+    [Fact]
+    public async Task A_recent_backup_of_another_cluster_delays_no_backup()
+    {
+        Add(BackupCatalog.NameFor(_time.Start, 1, 0xC2), TimeSpan.Zero);
+        await _loop.CheckAsync(default);
+        Assert.Equal([0xC1ul, 0xC2ul], _catalog.List().Select(b => b.ClusterId).Order());
+    }
+
+    private string Part(long revision) => BackupCatalog.NameFor(_time.Start, revision, _consensus.ClusterId) + ".part";
 
     private async Task RunAsync(int hours)
     {

@@ -156,7 +156,7 @@ public sealed class BackupTests : IDisposable
         Directory.CreateDirectory(Path.Combine(options.DataDir, "member.restoring", "snap"));
         await Assert.ThrowsAsync<ConfigurationException>(() => RecoverCommands.PrepareAsync(options, NullLogger.Instance, default));
 
-        await SnapshotRestore.RestoreAsync(file, new RestoreOptions { Store = options }, default);
+        await SnapshotRestore.RestoreAsync(file, new RestoreOptions { Store = options }, _time, default);
         await RecoverCommands.PrepareAsync(options, NullLogger.Instance, default);
         Assert.Equal(["member"], Directory.GetDirectories(options.DataDir).Select(Path.GetFileName));
     }

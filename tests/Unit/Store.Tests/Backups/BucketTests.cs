@@ -67,6 +67,21 @@ public sealed class BucketTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Retention_leaves_what_is_not_proven_to_be_its_own()
+    {
+        const string Start = "a/b/store-19990101T000000Z";
+        string[] others = [$"{Start}-r1.db", $"{Start}-r2.db.json", $"{Start}-r3-c2.db", $"{Start}-r4-c2.db.attachment", $"{Start}-r5.db"];
+        foreach (var key in others) _s3.Objects[key] = [];
+        _s3.Objects[$"{Start}-r5.db.json"] = """{"File":"a.db","TakenAt":"1999-01-01T00:00:00Z","ClusterId":194}"""u8.ToArray();
+        _time.Advance(48 * Hour);
+
+        await RunAsync(Member("one"), hours: 3);
+
+        Assert.All(others, key => Assert.Contains(key, _s3.Objects.Keys));
+        Assert.Equal(2, Uploaded.Except(others).Count());
+    }
+
+    [Fact]
     public async Task A_failed_upload_is_recorded_counted_and_repeated_after_a_minute()
     {
         _s3.Refuses = key => Path.GetExtension(key) == ".db";
@@ -174,7 +189,7 @@ public sealed class BucketTests : IAsyncLifetime, IDisposable
         else Assert.Contains(error, found, StringComparison.Ordinal);
     }
 
-    private string At(int hour) => BackupCatalog.NameFor(_time.Start + (hour * Hour), 1);
+    private string At(int hour) => BackupCatalog.NameFor(_time.Start + (hour * Hour), 1, 0xC1);
 
     private BackupCatalog Folder(string member) => new(Path.Combine(_folder, member));
 

@@ -7,6 +7,7 @@ using Google.Protobuf;
 using MiniKube.ControlPlane.Store.Backups.Bolt;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.ControlPlane.Store.Mvcc;
+using MiniKube.Store.V1;
 
 namespace MiniKube.ControlPlane.Store.Backups.Etcd;
 
@@ -30,9 +31,13 @@ internal static class EtcdBuckets
     private const int LeaseIdTag = 1 << 3;
     private const int LeaseTtlTag = 2 << 3;
 
-    public static MemoryBucket OfMeta(ulong appliedIndex, ulong term, long compactRevision)
+    /// <summary>A key of our own in <see cref="Meta"/>, which etcd ignores.</summary>
+    public static ReadOnlySpan<byte> SavedClusterKey => "mkCluster"u8;
+
+    public static MemoryBucket OfMeta(ulong appliedIndex, ulong term, long compactRevision, SavedCluster cluster)
     {
         var bucket = new MemoryBucket(Meta);
+        bucket.Set(SavedClusterKey, cluster.ToByteArray());
         bucket.Set("consistent_index"u8, BigEndian(appliedIndex));
         bucket.Set("term"u8, BigEndian(term));
         if (compactRevision <= 0) return bucket;

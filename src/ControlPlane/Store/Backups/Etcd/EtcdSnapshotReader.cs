@@ -3,6 +3,7 @@ using Google.Protobuf;
 using MiniKube.ControlPlane.Store.Auth;
 using MiniKube.ControlPlane.Store.Backups.Bolt;
 using MiniKube.ControlPlane.Store.Mvcc;
+using MiniKube.Store.V1;
 
 namespace MiniKube.ControlPlane.Store.Backups.Etcd;
 
@@ -25,6 +26,9 @@ internal sealed class EtcdSnapshotReader : IDisposable
             Leases = [.. _database.Entries(EtcdBuckets.Lease).Select(e => EtcdBuckets.ReadLease(e.Value.Span)).Where(l => l.Id != 0)];
             Alarms = [.. _database.Entries(EtcdBuckets.Alarm).Select(e => AlarmMember.Parser.ParseFrom(e.Key.Span))];
             Auth = AuthBuckets.Read(_database);
+            var saved = _database.Entries(EtcdBuckets.Meta).FirstOrDefault(e => e.Key.Span.SequenceEqual(EtcdBuckets.SavedClusterKey));
+            Cluster = SavedCluster.Parser.ParseFrom(saved.Value.Span);
+            _ = DateTimeOffset.FromUnixTimeMilliseconds(Cluster.Ancestry?.RestoredAt ?? 0); // refuses a time that is out of range
             Load();
         }
         catch (Exception e) when (
@@ -46,16 +50,19 @@ internal sealed class EtcdSnapshotReader : IDisposable
 
     public AuthState Auth { get; }
 
+    /// <summary>Empty in a snapshot of etcd, or of 0.3.0 or earlier.</summary>
+    public SavedCluster Cluster { get; }
+
     /// <summary>The keys with their history.</summary>
     public MvccView View => _keys.View;
 
     /// <summary>Number of keys that exist at the newest revision.</summary>
     public int LiveKeys { get; private set; }
 
-    /// <summary>Increases the revision, and compacts everything before it.</summary>
-    public void MoveRevision(long step)
+    /// <summary>Moves to a later revision, and compacts everything before it.</summary>
+    public void MoveRevision(long revision)
     {
-        _keys.MoveRevision(_keys.Revision + step);
+        _keys.MoveRevision(revision);
         _keys.Compact(_keys.Revision);
         _keys.Publish();
     }

@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.Store.Backups.Bolt;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.ControlPlane.Store.Snapshots;
 using MiniKube.ControlPlane.Store.State;
+using MiniKube.Store.V1;
 
 namespace MiniKube.ControlPlane.Store.Backups.Etcd;
 
@@ -11,7 +12,11 @@ namespace MiniKube.ControlPlane.Store.Backups.Etcd;
 /// <param name="Members">The members at that moment.</param>
 /// <param name="AppliedIndex">The index of the state, or a slightly lower one.</param>
 /// <param name="Term">Raft term.</param>
-internal sealed record SnapshotOrigin(StateSnapshot State, MemberList Members, ulong AppliedIndex, ulong Term);
+internal sealed record SnapshotOrigin(StateSnapshot State, MemberList Members, ulong AppliedIndex, ulong Term)
+{
+    /// <summary>0 if unknown.</summary>
+    public ulong ClusterId { get; init; }
+}
 
 /// <summary>Writes the state in etcd's file format: a bbolt database with etcd's buckets, followed by its SHA-256.</summary>
 internal sealed class EtcdSnapshotWriter
@@ -25,10 +30,13 @@ internal sealed class EtcdSnapshotWriter
     {
         var state = origin.State;
         Keys = new RevisionBucket(state.View);
+        var hosts = origin.Members.Members.SelectMany(member => member.PeerUrls)
+            .Select(url => Uri.TryCreate(url, UriKind.Absolute, out var parsed) ? parsed.Host : url);
+        Cluster = new SavedCluster { Id = origin.ClusterId, Ancestry = state.Ancestry, Hosts = { hosts.Distinct() } };
         _database = new BoltWriter(
         [
             Keys,
-            EtcdBuckets.OfMeta(origin.AppliedIndex, origin.Term, state.View.CompactRevision),
+            EtcdBuckets.OfMeta(origin.AppliedIndex, origin.Term, state.View.CompactRevision, Cluster),
             EtcdBuckets.OfLeases(state.Leases),
             EtcdBuckets.OfAlarms(state.Alarms),
             EtcdBuckets.OfMembers(origin.Members),
@@ -40,6 +48,8 @@ internal sealed class EtcdSnapshotWriter
 
     /// <summary>The keys, with their number and hash.</summary>
     public RevisionBucket Keys { get; }
+
+    public SavedCluster Cluster { get; }
 
     /// <summary>Size of the file in bytes.</summary>
     public long Length => _database.Length + HashSize;

@@ -21,9 +21,10 @@ internal sealed class Bucket : IDisposable
 {
     private const string DefaultRegion = "us-east-1";
 
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
+    /// <summary>The library reads an upload once for its hash, and reports no progress meanwhile. This allows for a slow disk.</summary>
+    private const int MinHashedBytesPerSecond = 1 << 20;
 
-    /// <summary>How long a request may go without progress. The hash of a large upload is computed within this time, too.</summary>
+    /// <summary>How long a request may go without progress, including the time to connect.</summary>
     private static readonly TimeSpan MaxSilence = TimeSpan.FromMinutes(2);
 
     private readonly AmazonS3Client _client;
@@ -77,9 +78,11 @@ internal sealed class Bucket : IDisposable
     public Task PutAsync(string name, Stream content, CancellationToken cancellationToken) => RequestAsync("write", name, async limit =>
     {
         var start = content.Position;
+        var timeToHash = MaxSilence + TimeSpan.FromSeconds(content.Length / MinHashedBytesPerSecond);
+        limit.CancelAfter(timeToHash);
         var digest = await MD5.HashDataAsync(content, limit.Token);
         content.Position = start;
-        Extend(limit);
+        limit.CancelAfter(timeToHash);
         var request = new PutObjectRequest
         {
             BucketName = Address.Bucket,
@@ -166,16 +169,37 @@ internal sealed class Bucket : IDisposable
         return authorities.Count > 0 ? authorities : throw new InvalidDataException("the S3 server's authority is not a PEM certificate");
     }
 
+    /// <summary>
+    /// Receives every reply but an object's content before the library sees it. The library parses listings and errors with synchronous
+    /// reads, which block a thread and cannot be cancelled.
+    /// </summary>
+    private sealed class WholeReplies(HttpMessageHandler inner) : DelegatingHandler(inner)
+    {
+        private const int MaxBytes = 64 << 20;
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var response = await base.SendAsync(request, cancellationToken);
+            var isListing = request.RequestUri!.Query.Contains("list-type=", StringComparison.Ordinal);
+            var isObject = request.Method == HttpMethod.Get && !isListing && response.IsSuccessStatusCode;
+            if (!isObject)
+            {
+                await response.Content.LoadIntoBufferAsync(MaxBytes, cancellationToken);
+            }
+
+            return response;
+        }
+    }
+
     private sealed class Connections(X509Certificate2Collection? authorities) : HttpClientFactory
     {
-        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => new(new SocketsHttpHandler
+        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => new(new WholeReplies(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             Proxy = EnvironmentProxy.OfProcess,
-            ConnectTimeout = ConnectTimeout,
             ConnectCallback = HttpConnections.ConnectAsync,
             SslOptions = ClientTls.Options(authorities is null ? null : () => authorities, null),
-        })
+        }))
         {
             Timeout = Timeout.InfiniteTimeSpan,
         };

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace MiniKube.ControlPlane.Store.Backups.S3;
 
 /// <summary>The backups in a bucket, with the same names as in a <see cref="BackupCatalog"/>. A backup is written after its record and
-/// its attachment, and deleted before them, so one that is listed is complete. Several members can share a prefix.</summary>
+/// its attachment, and deleted before them, so one that is listed is complete. Several clusters can share a prefix.</summary>
 internal sealed class BucketCatalog(Bucket bucket, TimeProvider time)
 {
     private const int MaxRecordBytes = 64 << 10;
@@ -17,7 +17,7 @@ internal sealed class BucketCatalog(Bucket bucket, TimeProvider time)
         await DescribeAsync(await bucket.ListAsync(cancellationToken), cancellationToken);
 
     /// <summary>Uploads a backup, and notes the outcome in its local record.</summary>
-    /// <param name="retention">Applied to the scheduled backups in the bucket afterwards; null to delete none.</param>
+    /// <param name="retention">Applied afterwards to the scheduled backups of the same cluster; null to delete none.</param>
     public async Task UploadAsync(BackupCatalog folder, string file, BackupRetention? retention, CancellationToken cancellationToken)
     {
         var record = folder.Read(file) with { UploadedTo = null, UploadFailure = null };
@@ -27,7 +27,7 @@ internal sealed class BucketCatalog(Bucket bucket, TimeProvider time)
             await bucket.PutAsync(file + BackupCatalog.RecordSuffix, json, cancellationToken);
         await PutFileAsync(folder, file, cancellationToken);
         await folder.PutAsync(folder.Read(file) with { UploadedTo = bucket.Address.ToString(), UploadFailure = null }, cancellationToken);
-        if (retention is not null) await DeleteOldAsync(retention, cancellationToken);
+        if (retention is not null) await DeleteOldAsync(ClusterIdentity.Of(record), retention, cancellationToken);
     }
 
     /// <summary>Copies a backup with its record, and its attachment if it has one.</summary>
@@ -57,14 +57,15 @@ internal sealed class BucketCatalog(Bucket bucket, TimeProvider time)
     }
 
     /// <summary>A backup that a wrong clock has dated in the future is neither counted nor deleted.</summary>
-    private async Task DeleteOldAsync(BackupRetention retention, CancellationToken cancellationToken)
+    private async Task DeleteOldAsync(ClusterIdentity cluster, BackupRetention retention, CancellationToken cancellationToken)
     {
         var objects = (await bucket.ListAsync(cancellationToken)).Where(o => BackupCatalog.IsScheduled(BackupOf(o.Name))).ToList();
         var backups = await DescribeAsync(objects, cancellationToken);
         var now = time.GetUtcNow();
-        var old = retention.ToDelete([.. backups.Where(b => b.TakenAt <= now)], now).Select(b => b.File).ToHashSet();
+        var old = retention.ToDelete([.. backups.Where(b => cluster.Owns(b) && b.TakenAt <= now)], now).Select(b => b.File).ToHashSet();
         var present = backups.Select(b => b.File).ToHashSet();
-        bool IsAbandoned(BucketObject o) => !present.Contains(BackupOf(o.Name)) && now - o.ModifiedAt > AbandonedAfter;
+        bool IsOwn(BucketObject o) => cluster.Id != 0 && BackupCatalog.ClusterInName(o.Name) == cluster.Id;
+        bool IsAbandoned(BucketObject o) => IsOwn(o) && !present.Contains(BackupOf(o.Name)) && now - o.ModifiedAt > AbandonedAfter;
         foreach (var found in objects.Where(o => old.Contains(BackupOf(o.Name)) || IsAbandoned(o)).OrderBy(o => o.Name.Length))
             await bucket.DeleteAsync(found.Name, cancellationToken);
     }
@@ -83,7 +84,7 @@ internal sealed class BucketCatalog(Bucket bucket, TimeProvider time)
             {
                 var name = backup.Name + BackupCatalog.RecordSuffix;
                 var record = readable.Contains(name) ? await ReadRecordAsync(name, cancellationToken) : null;
-                return (record ?? new BackupRecord { File = backup.Name, TakenAt = backup.ModifiedAt }) with
+                return (record ?? BackupCatalog.WithoutRecord(backup.Name, backup.ModifiedAt, backup.Size)) with
                 {
                     File = backup.Name,
                     Size = backup.Size,

@@ -30,6 +30,7 @@ internal static class UploadProcess
             var texts = await Task.WhenAll(
                 process.StandardError.ReadToEndAsync(cancellationToken), process.StandardOutput.ReadToEndAsync(cancellationToken));
             await process.WaitForExitAsync(cancellationToken);
+            await Task.Yield(); // leaves the thread that polls the sockets and pipes, which the caller's disk must not block
             if (process.ExitCode != 0) throw new IOException($"the upload exited with code {process.ExitCode}: {texts[0].Trim()}");
         }
         catch (OperationCanceledException)

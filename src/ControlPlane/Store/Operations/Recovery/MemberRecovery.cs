@@ -21,8 +21,8 @@ internal static class MemberRecovery
 {
     private const string Building = "recovering";
 
-    /// <param name="bump">How far to increase the revision: beyond any revision that the lost members can have returned.</param>
-    public static async Task<RecoveredMember> RunAsync(string dataFolder, long bump, CancellationToken cancellationToken)
+    /// <param name="bump">See <see cref="RestoreOptions.BumpRevision"/>.</param>
+    public static async Task<RecoveredMember> RunAsync(string dataFolder, long? bump, CancellationToken cancellationToken)
     {
         using var member = await OfflineMember.ReadAsync(dataFolder, cancellationToken);
         var self = member.Members.Find(member.Owner.MemberId)
@@ -42,7 +42,7 @@ internal static class MemberRecovery
                 InitialAdvertisePeerUrls = [.. self.PeerUrls],
             },
         };
-        var cluster = await SnapshotRestore.RestoreAsync(file, options, cancellationToken);
+        var cluster = await SnapshotRestore.RestoreAsync(file, options, TimeProvider.System, cancellationToken);
         return new RecoveredMember(cluster, file, Exchange(dataFolder));
     }
 
@@ -67,8 +67,11 @@ internal static class MemberRecovery
                 Mode = FileMode.Create,
                 Access = FileAccess.Write,
             }.WithMode(FileModes.PrivateFile));
-        await new EtcdSnapshotWriter(new SnapshotOrigin(moment, member.Members, member.LastIndex, member.HardState.Term))
-            .WriteAsync(target, cancellationToken);
+        var origin = new SnapshotOrigin(moment, member.Members, member.LastIndex, member.HardState.Term)
+        {
+            ClusterId = member.Owner.ClusterId,
+        };
+        await new EtcdSnapshotWriter(origin).WriteAsync(target, cancellationToken);
         DurableFiles.Flush(target);
     }
 

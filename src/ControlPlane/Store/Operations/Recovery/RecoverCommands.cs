@@ -15,8 +15,8 @@ public sealed record RecoverOptions
     [Flag("yes", "Recover the cluster. Without this flag the command only describes what it would do and what may be lost.")]
     public bool Yes { get; init; }
 
-    [Flag("bump-revision", "How much to increase the revision.")]
-    public long BumpRevision { get; init; } = RestoreOptions.DefaultBump;
+    [Flag("bump-revision", "How much to increase the revision. By default, it continues above all revisions that have been used.")]
+    public long? BumpRevision { get; init; }
 
     [Flag("write-out", "Output format: table or json.")]
     public string WriteOut { get; init; } = "table";
@@ -69,7 +69,7 @@ internal static class RecoverCommands
         if (!options.Yes)
         {
             Console.WriteLine(
-                $"Nothing has been changed. With --yes, {best.Name} starts a new cluster from {best.DataDir}, with its revision increased by {options.BumpRevision}. Stop all members first.");
+                $"Nothing has been changed. With --yes, {best.Name} starts a new cluster from {best.DataDir}, with a higher revision. Stop all members first.");
             return 2;
         }
 
@@ -91,7 +91,7 @@ internal static class RecoverCommands
         if (report.Unreadable is { } reason) throw new InvalidOperationException($"--force-new-cluster: {reason}");
         if (report is { IsVoter: true, Voters.Count: 1 }) return;
         StoreLog.ForcingNewCluster(log, report.LastIndex, report.Revision, report.Voters.Count);
-        var made = await MemberRecovery.RunAsync(options.DataFolder, RestoreOptions.DefaultBump, cancellationToken);
+        var made = await MemberRecovery.RunAsync(options.DataFolder, bump: null, cancellationToken);
         StoreLog.ForcedNewCluster(
             log, made.Cluster.ClusterId.ToString("x", CultureInfo.InvariantCulture), made.Cluster.Revision, made.SetAside);
     }
