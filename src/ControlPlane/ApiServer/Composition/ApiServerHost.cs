@@ -55,9 +55,10 @@ public static class ApiServerHost
         aggregation.AddChecks(health);
         aggregation.AddMetrics(metrics);
         storage.Served.IsComplete = () => custom.IsStarted && aggregation.IsStarted;
-        var hooks = new PostStartHooks([.. services.GetServices<IStartupTask>(), .. ServiceHooks.All(options, services, log)], health,
-            time, log);
         ServiceEndpoints endpoints = Endpoints(options, storage, services, log);
+        IStartupTask[] lastHooks = options.ControlPlaneEndpoint.Length == 0 ? [endpoints] : [];
+        var hooks = new PostStartHooks(
+            [.. services.GetServices<IStartupTask>(), .. ServiceHooks.All(options, services, log), .. lastHooks], health, time, log);
 
         async Task ServeAsync(CancellationToken ending)
         {

@@ -13,10 +13,16 @@ public readonly record struct ServerAddress(string Ip, int Port) : IComparable<S
 }
 
 /// <summary>The running API servers. Each has a key under <c>/registry/masterleases/</c> that expires unless it is renewed. Renewals are
-/// writes to disk, so a server that is alone gives its key a long life. The next server that starts shortens that life again.</summary>
+/// writes to disk, so a server that is alone gives its key a long life. The next server that starts shortens that life again.
+/// Unlike Kubernetes, keys that a restore has brought back do not count, because their servers belong to the former cluster.</summary>
 public sealed class ServerLeases(StoreClient client, StorageKeys keys, TimeProvider time)
 {
     private const string LoneMark = """ "annotations":{"mk.dev/alone":"true"} """;
+    private const string ClusterField = "storeClusterId";
+
+    /// <summary>A key of 0.3.0 or earlier names no cluster. Only a restore leaves a key this many revisions behind.</summary>
+    private const long RestoreGap = 1_000_000_000;
+
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(15), LoneLife = TimeSpan.FromMinutes(20);
 
     /// <summary>The last lease with a long life.</summary>
@@ -26,7 +32,7 @@ public sealed class ServerLeases(StoreClient client, StorageKeys keys, TimeProvi
 
     public async Task RenewAsync(ServerAddress server, CancellationToken cancellationToken)
     {
-        RangeResponse found = await client.RangeAsync(Folder, StorageKeys.EndOf(Folder), 0, 0, false, cancellationToken);
+        RangeResponse found = await ReadAsync(cancellationToken);
         Mvccpb.KeyValue[] others = [.. found.Kvs.Where(kv => kv.Key.ToStringUtf8() != Key(server))];
         if (others is [] && found.Kvs is [var own] && own.Lease == _lone.Id && time.GetElapsedTime(_lone.Granted) < LoneLife / 2)
             return;
@@ -34,6 +40,7 @@ public sealed class ServerLeases(StoreClient client, StorageKeys keys, TimeProvi
         long lease = await client.GrantLeaseAsync(others is [] ? LoneLife : Life, cancellationToken);
         string json = $$$"""
             {"kind":"Endpoints","apiVersion":"v1","metadata":{{{{(others is [] ? LoneMark : "")}}}},
+            "{{{ClusterField}}}":"{{{found.Header.ClusterId:x}}}",
             "subsets":[{"addresses":[{"ip":"{{{server.Ip}}}"}],"ports":[{"port":{{{server.Port}}}}]}]}
             """;
         await client.PutAsync(Key(server), Encoding.UTF8.GetBytes(json), lease, cancellationToken);
@@ -50,7 +57,7 @@ public sealed class ServerLeases(StoreClient client, StorageKeys keys, TimeProvi
 
     public async Task<IReadOnlyList<ServerAddress>> LiveAsync(CancellationToken cancellationToken)
     {
-        RangeResponse found = await client.RangeAsync(Folder, StorageKeys.EndOf(Folder), 0, 0, false, cancellationToken);
+        RangeResponse found = await ReadAsync(cancellationToken);
         var servers = new List<ServerAddress>();
         foreach (Mvccpb.KeyValue kv in found.Kvs)
         {
@@ -61,6 +68,21 @@ public sealed class ServerLeases(StoreClient client, StorageKeys keys, TimeProvi
         }
         servers.Sort();
         return servers;
+    }
+
+    /// <summary>The keys that were written since the last restore.</summary>
+    private async Task<RangeResponse> ReadAsync(CancellationToken cancellationToken)
+    {
+        RangeResponse found = await client.RangeAsync(Folder, StorageKeys.EndOf(Folder), 0, 0, false, cancellationToken);
+        return new RangeResponse { Header = found.Header, Kvs = { found.Kvs.Where(kv => IsCurrent(kv, found.Header)) } };
+    }
+
+    private static bool IsCurrent(Mvccpb.KeyValue key, ResponseHeader store)
+    {
+        string json = key.Value.ToStringUtf8();
+        return json.Contains(ClusterField, StringComparison.Ordinal)
+            ? json.Contains($"\"{store.ClusterId:x}\"", StringComparison.Ordinal)
+            : store.Revision - key.ModRevision < RestoreGap;
     }
 
     private string Key(ServerAddress server) => string.Create(CultureInfo.InvariantCulture, $"{Folder}{server.Ip}:{server.Port}");

@@ -1,6 +1,7 @@
 using System.Net;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition.LiveServers;
@@ -8,17 +9,43 @@ namespace MiniKube.ControlPlane.ApiServer.Composition.LiveServers;
 /// <summary>Keeps this server among the endpoints of <c>default/kubernetes</c> while it runs, and removes servers that have stopped. Every
 /// server renews its lease and checks the others' every ten seconds, so that a stopped server is removed within 25 seconds.</summary>
 public sealed class ServiceEndpoints(ServerAddress self, ServerLeases leases, KubernetesObjects objects, TimeProvider time, ILogger log)
+    : IStartupTask
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(2);
     private bool _entered;
+
+    string IStartupTask.Name => "kubernetes-service-endpoints";
+
+    TimeSpan? IStartupTask.Interval => null;
+
+    private bool IsOnLoopback => IPAddress.TryParse(self.Ip, out IPAddress? ip) && IPAddress.IsLoopback(ip);
+
+    /// <summary>Removes the servers without a lease before this one is ready, so that no proxy learns the addresses in a backup.</summary>
+    async Task IStartupTask.RunAsync(CancellationToken cancellationToken)
+    {
+        if (IsOnLoopback)
+        {
+            return;
+        }
+
+        try
+        {
+            await objects.ReconcileAsync(await leases.LiveAsync(cancellationToken), cancellationToken);
+        }
+        catch (StatusException e)
+        {
+            // A webhook may refuse the write, and can only be removed through a server that is ready.
+            ApiLog.HookFailed(log, "the endpoints of the kubernetes service", e.Message);
+        }
+    }
 
     /// <param name="ready">Completes when the namespaces exist.</param>
     public async Task RunAsync(Task ready, CancellationToken cancellationToken)
     {
         try
         {
-            if (IPAddress.TryParse(self.Ip, out IPAddress? ip) && IPAddress.IsLoopback(ip))
+            if (IsOnLoopback)
             {
                 // Endpoints with this address are invalid, so its lease would keep the other servers from updating them.
                 ApiLog.NotAnEndpoint(log, self.Ip);
