@@ -205,6 +205,10 @@ groups:
         expr: mk_doctor_findings{check="DefaultAccountIsAdmin"} > 0
         labels: { severity: warning }
         annotations: { summary: A default service account is bound to cluster-admin., fix: mk doctor }
+      - alert: etcdBackupPlaceShared
+        expr: mk_doctor_findings{check="etcdBackupPlaceShared"} > 0
+        labels: { severity: info }
+        annotations: { summary: Another cluster has backups in the same folder or bucket., fix: mk doctor }
       - alert: PasswordInConfigMap
         expr: mk_doctor_findings{check="PasswordInConfigMap"} > 0
         labels: { severity: warning }

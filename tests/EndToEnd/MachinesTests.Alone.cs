@@ -110,6 +110,7 @@ public sealed partial class MachinesTests
     private async Task TheMachineMovesAsync(string[] diaries)
     {
         const string Address = "192.168.1.77";
+        await _lab.MustRunAsync("m1", "sudo mk store backups create");
         await _lab.DoAsync("unplug m1");
         await _lab.DoAsync($"plug --address {Address} m1");
         await _lab.UntilAsync("m1", "! mk doctor", $"this machine no longer has the address {First}", "mk init --address");
@@ -118,6 +119,9 @@ public sealed partial class MachinesTests
         await FetchKubeconfigAsync("m1");
         await _lab.UntilOutsideAsync("kubectl get nodes -o wide", Address);
         await _lab.UntilAsync("m1", "mk doctor", "✓ a name resolves on each node", "✓ published addresses answer");
+
+        // The machine may be a clone, so the backups from the old address are those of another cluster.
+        await _lab.UntilAsync("m1", "sudo mk doctor", "also has backups of cluster", $"({First})");
     }
 
     /// <summary>No port is opened. The router stands in for another machine of the subnet.</summary>

@@ -143,6 +143,8 @@ public sealed partial class DoctorTests
     {
         Finds("there is no backup that has been restored successfully", Healthy with { ProvenBackup = null });
         Finds("the newest backup is not in the bucket: access denied", Healthy with { UploadFailure = "access denied" });
+        Finds("s3://b also has backups of cluster a: 3, the last from 2026-05-01 12:00:00Z",
+            Healthy with { OtherClusters = new([new("s3://b", "cluster a", 3, Now, RanAtSameTime: true)]) });
         Finds("the last proven backup is 10 hours old", Healthy with { ProvenBackup = Now.AddHours(-10) });
         Assert.Empty(Find(Stores(("diskSize", 100), ("diskFree", 31), ("quota", 100), ("size", 69), ("diskSeconds", 0.004))));
         Finds("the disk of store-1, store-2, store-3 is 75% full", Stores(("diskSize", 100), ("diskFree", 25)));

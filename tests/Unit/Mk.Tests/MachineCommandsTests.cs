@@ -51,18 +51,6 @@ public sealed class MachineCommandsTests : IDisposable
     }
 
     [Fact]
-    public void A_machine_that_may_be_a_copy_does_not_move_with_the_bucket_of_its_original()
-    {
-        var machine = First with { Backups = new() { Url = "s3://bucket/m1" } };
-
-        Assert.Equal(machine.Backups, MachineMove.BackupsDuringMove(machine, Standing.Moved, namesBucket: false));
-        Assert.Equal(First.Backups, MachineMove.BackupsDuringMove(First, Standing.Unproven, namesBucket: false));
-        Assert.Null(MachineMove.BackupsDuringMove(machine, Standing.Unproven, namesBucket: true).Url);
-        var refusal = Assert.Throws<CommandException>(() => MachineMove.BackupsDuringMove(machine, Standing.Unproven, namesBucket: false));
-        Assert.Contains("add --backup-url s3://bucket/m1", refusal.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void Values_that_cannot_work_are_refused_by_their_flag()
     {
         var file = Path.Combine(_paths.Root, "hostname");

@@ -123,6 +123,8 @@ public static class Examination
         new("a standby exists for every component", "ControlPlaneWithoutStandby", ControlPlaneChecks.HasStandby) { Applies = IsLocal },
         new("a recent backup has passed a test restore", "etcdBackupNotProven", f => f.AreBackupsHidden ? [] : DataChecks.HasProvenBackup(f))
         { FindGap = f => f.AreBackupsHidden ? "needs sudo, on the machine of the store's leader" : null },
+        new("no other cluster has backups in the same place", OtherClusters.Alert, DataChecks.BackupsAreOwn)
+        { Applies = f => !f.IsWorker, FindGap = f => f.OtherClusters.WhyUnknown },
         new("default service accounts are not administrators", "DefaultAccountIsAdmin", SecurityChecks.DefaultAccountsAreHarmless, HasApi),
         new("ConfigMaps contain no passwords", "PasswordInConfigMap", SecurityChecks.ConfigMapsHaveNoPasswords, HasApi),
         new("Secrets are encrypted", "SecretsNotEncrypted", SecurityChecks.SecretsAreEncrypted, HasApi),

@@ -39,6 +39,9 @@ public sealed record Facts
     /// <summary>Why the newest backup is not in the bucket; null if it is, or if there is no bucket.</summary>
     public string? UploadFailure { get; init; }
 
+    /// <summary>The other clusters that have backups in this cluster's folder or bucket.</summary>
+    internal OtherClusters OtherClusters { get; init; } = new([]);
+
     /// <summary>Whether this user may not read the folder of the backups, or another machine takes them.</summary>
     public bool AreBackupsHidden { get; init; }
 

@@ -33,6 +33,7 @@ internal static class FactsReader
         var metrics = canTry && !facts.IsWorker ? ObjectReader.ReadMetricsAsync(cluster, cancellationToken) : null;
         var starts = canTry && facts.Api is not null ? PodTrial.RunAsync(cluster, facts, time, cancellationToken) : null;
         var seesBackups = Environment.IsPrivilegedProcess && facts.Kind.HasNewestBackups(facts);
+        var otherClusters = OtherClusters.ReadAsync(cluster, facts, time, cancellationToken);
         return facts with
         {
             Trials = canTry ? await new TrialReader(cluster, facts, isBrief: false, time).ReadAsync(cancellationToken) : null,
@@ -44,6 +45,7 @@ internal static class FactsReader
             UploadFailure = seesBackups ? ReadUploadFailure(cluster.Paths.Backups) : null,
             Folders = facts.Kind.ReadVolumeFolders(cluster, facts),
             AreBackupsHidden = !seesBackups,
+            OtherClusters = await otherClusters,
             Machine = facts.Machine with { Problems = await machine, HostRoutes = routes },
         };
     }

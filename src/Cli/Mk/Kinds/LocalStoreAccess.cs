@@ -17,7 +17,7 @@ internal class LocalStoreAccess : IKindStore
 
     public virtual string? SealKeys(ClusterPaths paths) => null;
 
-    public virtual Task<long> PrepareRestoreAsync(LocalCluster cluster, CancellationToken cancellationToken) => Task.FromResult(0L);
+    public virtual Task PrepareRestoreAsync(LocalCluster cluster, CancellationToken cancellationToken) => Task.CompletedTask;
 
     public virtual IEnumerable<string> RestoreFlags(LocalCluster cluster, ProcessSpec member) =>
         member.Arguments.Where(StoreSnapshot.IsIdentity);

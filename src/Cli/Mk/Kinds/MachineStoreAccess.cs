@@ -21,10 +21,11 @@ internal sealed class MachineStoreAccess : LocalStoreAccess
         return paths.PkiFile(ClusterKeys.SealedFile);
     }
 
-    public override async Task<long> PrepareRestoreAsync(LocalCluster cluster, CancellationToken cancellationToken)
+    public override async Task PrepareRestoreAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
         await MachineStore.RequireOthersStoppedAsync(cluster, cancellationToken);
-        return await MachineStore.RevisionAsync(cluster.Paths, cancellationToken);
+        // A running API server would serve the restored endpoints of the Service kubernetes, which may be those of former servers.
+        await cluster.Process("apiserver").StopAsync(cancellationToken);
     }
 
     public override IEnumerable<string> RestoreFlags(LocalCluster cluster, ProcessSpec member) =>

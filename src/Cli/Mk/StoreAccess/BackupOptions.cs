@@ -41,7 +41,7 @@ public sealed class BackupOptions
     }
 
     /// <summary>Tries to list, write, read and delete at <c>--backup-url</c>. Null without that flag.</summary>
-    /// <param name="mustBeEmpty">For a new cluster, which would in time delete the backups that are there.</param>
+    /// <param name="mustBeEmpty">For a new cluster, whose user may have meant to restore the one that is there.</param>
     public async Task<BucketAccess?> CheckAsync(ParseResult result, ClusterPaths paths, bool mustBeEmpty,
         CancellationToken cancellationToken)
     {
@@ -49,13 +49,13 @@ public sealed class BackupOptions
         var access = Access(result, paths);
         var report = StoreProgram.Require(await access.RunAsync(["check-bucket", $"--backup-s3-url={url}"], cancellationToken));
         return !mustBeEmpty || report.TrimEnd().EndsWith(" 0", StringComparison.Ordinal) ? access // it ends with the number of backups
-            : throw new CommandException($"{url} has backups of another cluster, which the new one's would replace; "
+            : throw new CommandException($"{url} has backups of another cluster; "
                 + $"restore that cluster with --restore {url}, or choose another prefix");
     }
 
     /// <summary>Gets the newest proven backup of a bucket or a folder, or the one that the source names.</summary>
     public Task<FetchedBackup> FetchAsync(ParseResult result, string source, ClusterPaths paths, CancellationToken cancellationToken) =>
-        FetchedBackup.FetchAsync(source, IsBucket(source) ? Access(result, paths) : null, cancellationToken);
+        FetchedBackup.FetchAsync(source, IsBucket(source) ? Access(result, paths) : null, new ClusterQuestion(), cancellationToken);
 
     /// <param name="configured">The cluster's own URL, if the command uses it by default.</param>
     internal string? Url(ParseResult result, string? configured)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.StoreAccess;
 
@@ -46,13 +47,19 @@ public sealed class FetchedBackup : IDisposable
     public void Dispose() => _downloads.Delete(recursive: true);
 
     /// <param name="access">Null if the source is on this machine.</param>
-    internal static async Task<FetchedBackup> FetchAsync(string source, BucketAccess? access, CancellationToken cancellationToken)
+    /// <param name="question">Asked if the source has backups of several clusters.</param>
+    internal static async Task<FetchedBackup> FetchAsync(string source, BucketAccess? access, ClusterQuestion question,
+        CancellationToken cancellationToken)
     {
         var downloads = Directory.CreateTempSubdirectory("mk-restore-");
         try
         {
-            string[] arguments = ["fetch", source, $"--backup-dir={downloads.FullName}"];
-            var result = await (access?.RunAsync(arguments, cancellationToken) ?? StoreProgram.CallAsync(arguments, cancellationToken));
+            var result = await CallAsync(source);
+            if (result.ExitCode == ClusterQuestion.ExitCode)
+            {
+                result = await CallAsync(await question.AskAsync(result, cancellationToken));
+            }
+
             result = result with { Error = result.Error.Replace($"{downloads.FullName}/", "the backup ", StringComparison.Ordinal) };
             var record = JsonSerializer.Deserialize(StoreProgram.Require(result), FetchJson.Default.Record)!;
             return new FetchedBackup(downloads, access, record);
@@ -61,6 +68,12 @@ public sealed class FetchedBackup : IDisposable
         {
             downloads.Delete(recursive: true);
             throw;
+        }
+
+        Task<ToolResult> CallAsync(string chosen)
+        {
+            string[] arguments = ["fetch", chosen, $"--backup-dir={downloads.FullName}"];
+            return access?.RunAsync(arguments, cancellationToken) ?? StoreProgram.CallAsync(arguments, cancellationToken);
         }
     }
 

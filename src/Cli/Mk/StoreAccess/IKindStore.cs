@@ -16,9 +16,8 @@ internal interface IKindStore
     /// <summary>Updates the file of keys that goes with each backup, and returns its path. Null if backups have none.</summary>
     string? SealKeys(ClusterPaths paths);
 
-    /// <returns>A revision that the restored store must exceed; 0 if none is known.</returns>
     /// <exception cref="CommandException">A member outside this state folder is running.</exception>
-    Task<long> PrepareRestoreAsync(LocalCluster cluster, CancellationToken cancellationToken);
+    Task PrepareRestoreAsync(LocalCluster cluster, CancellationToken cancellationToken);
 
     /// <summary>The flags that give a restored member its name, its folder and its peers.</summary>
     IEnumerable<string> RestoreFlags(LocalCluster cluster, ProcessSpec member);

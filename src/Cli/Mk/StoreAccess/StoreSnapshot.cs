@@ -5,7 +5,6 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
-using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Cli.Mk.StoreAccess;
 
@@ -52,19 +51,18 @@ public static class StoreSnapshot
         if (stores.Find(p => p.IsRunning) is { } running)
             throw new CommandException(
                 $"{running.Name} is running; stop all stores first: mk stop {string.Join(' ', stores.Select(s => s.Name))}");
-        var present = await cluster.Kind.Store().PrepareRestoreAsync(cluster, cancellationToken);
-        // A backup from before the last restore or recovery would otherwise repeat the revisions that followed it.
-        var record = Path.Combine(cluster.Paths.Root, "restored-revision");
-        var last = File.Exists(record) ? await File.ReadAllTextAsync(record, cancellationToken) : "0";
-        if (present > 0 && !(long.TryParse(last, out var noted) && noted > present)) last = Numbers.Text(present);
+        await cluster.Kind.Store().PrepareRestoreAsync(cluster, cancellationToken);
+        // The new revision comes from the clock. This one matters if the clock is behind.
+        var used = await MachineStore.RevisionAsync(cluster.Paths, cancellationToken);
+        // Gives the cluster a new ID, even if the same file has been restored before.
+        var token = $"--initial-cluster-token={Guid.NewGuid():N}";
         SetAside(cluster);
         var plan = ClusterLayout.Plan(cluster.Spec with { StoresGrowingFrom = null }, cluster.Paths);
         foreach (var store in plan.Where(p => p.Kind == ProcessKind.Store))
         {
             var identity = cluster.Kind.Store().RestoreFlags(cluster, store);
-            string[] arguments = ["snapshot", "restore", file, $"--bump-from-revision={last}", .. identity];
-            var report = (await Tool.RunAsync(store.FileName, arguments, cancellationToken: cancellationToken)).Require();
-            PemFiles.WritePublic(record, report.Split(' ')[^1].Trim()); // it ends with the new revision
+            string[] arguments = ["snapshot", "restore", file, $"--bump-from-revision={used}", .. identity, token];
+            (await Tool.RunAsync(store.FileName, arguments, cancellationToken: cancellationToken)).Require();
         }
     }
 
@@ -74,7 +72,8 @@ public static class StoreSnapshot
 
     /// <summary>The flags that a restore has in common with a start.</summary>
     internal static bool IsIdentity(string flag) =>
-        new[] { "--name=", "--data-dir=", "--initial-" }.Any(f => flag.StartsWith(f, StringComparison.Ordinal));
+        new[] { "--name=", "--data-dir=", "--initial-cluster=", "--initial-advertise-" }
+            .Any(f => flag.StartsWith(f, StringComparison.Ordinal));
 
     /// <summary>Keeps the present data of each member under another name. It is never deleted automatically.</summary>
     private static void SetAside(LocalCluster cluster)

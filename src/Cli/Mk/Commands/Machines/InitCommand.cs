@@ -115,8 +115,7 @@ internal sealed class InitCommand(TimeProvider time)
     private async Task<string> CreateAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
     {
         await MachineApiAddress.RequireFreeAsync(member.Machine, null, cancellationToken);
-        var isSource = $"{result.GetValue<string?>("--restore")}/".StartsWith($"{member.Machine.Backups.Url}/", StringComparison.Ordinal);
-        var bucket = await _backups.CheckAsync(result, member.Paths, mustBeEmpty: !isSource, cancellationToken);
+        var bucket = await _backups.CheckAsync(result, member.Paths, mustBeEmpty: !_restore.IsGiven(result, null), cancellationToken);
         await new MachineStarter(member.Cluster, progress, time).PrepareAsync(cancellationToken);
         if (_restore.IsGiven(result, null))
         {
@@ -146,8 +145,7 @@ internal sealed class InitCommand(TimeProvider time)
     private async Task<string> ChangeAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
     {
         var address = member.Machine.Address;
-        member = await new MachineMove(member, progress, time) { NamesBucket = _backups.Url(result, null) is not null }
-            .RunAsync(_machine.Address(result), cancellationToken);
+        member = await new MachineMove(member, progress, time).RunAsync(_machine.Address(result), cancellationToken);
         UnfinishedChange.RequireNone(member.Paths);
         var wanted = Change(result, member.Cluster.Spec);
         var hasNewFlags = Component.All.Any(component => component.Differs(member.Cluster.Spec, wanted));
@@ -158,9 +156,7 @@ internal sealed class InitCommand(TimeProvider time)
         await JoinChecks.RequireFreeNamesAsync(admin, record, changed.Machine.TlsSans, cancellationToken);
         if (changed.Machine.ApiAddress != record.Settings.ApiAddress)
             await MachineApiAddress.RequireFreeAsync(changed.Machine, admin, cancellationToken);
-        var isOwnBucket = changed.Machine.Backups.Url is var url
-            && (url == record.Settings.Backups.Url || url == member.Machine.Backups.Url);
-        var bucket = await _backups.CheckAsync(result, member.Paths, mustBeEmpty: !isOwnBucket, cancellationToken);
+        var bucket = await _backups.CheckAsync(result, member.Paths, mustBeEmpty: false, cancellationToken);
         var upgrade = new MachineUpgrade(member, changed, progress, time);
         await upgrade.CheckAsync(isNewPackage: false, cancellationToken);
         if (result.GetValue(_podNetwork) is not null)

@@ -1,35 +1,29 @@
-using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
-using MiniKube.Machinery.Cluster.Machine;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 
-/// <summary><c>mk init --address</c> on the only machine of a control plane: gives it another address. It does not need the old one, and
-/// the store's data stays where it is.</summary>
+/// <summary><c>mk init --address</c> on the only machine of a control plane: gives it another address. It does not need the old one.
+/// The machine may be a clone whose original still exists, so the store goes on as a new cluster with the same keys.</summary>
 internal sealed class MachineMove(Member saved, Progress progress, TimeProvider time)
 {
-    /// <summary>Whether the command has <c>--backup-url</c>, which the caller applies after the move.</summary>
-    public bool NamesBucket { get; init; }
-
     /// <summary>Also finishes a move that was interrupted. Does nothing if there is none, and the address is the same.</summary>
     /// <param name="address">Null for the saved one.</param>
     /// <returns>The machine at that address. After a move, only its servers run.</returns>
-    /// <exception cref="CommandException">The control plane has other machines, or this one may be a copy that shares its original's
-    /// bucket. Nothing was changed.</exception>
+    /// <exception cref="CommandException">The control plane has other machines. Nothing was changed.</exception>
     public async Task<Member> RunAsync(string? address, CancellationToken cancellationToken)
     {
         address ??= saved.Machine.Address;
         if (address == saved.Machine.Address && UnfinishedChange.Read(saved.Paths) != MachineChange.Move) return saved;
         await RequireAloneAsync(cancellationToken);
-        var backups = BackupsDuringMove(saved.Machine, await saved.IdentifyAsync(cancellationToken), NamesBucket);
-        var moved = saved.With(saved.Cluster.Spec.On(saved.Machine with { Address = address, InitialCluster = null, Backups = backups }));
+        var moved = saved.With(saved.Cluster.Spec.On(saved.Machine with { Address = address, InitialCluster = null }));
         var starter = new MachineStarter(moved.Cluster, progress, time);
         await starter.PrepareAsync(cancellationToken);
         UnfinishedChange.Begin(saved.Paths, MachineChange.Move);
         await saved.StopAsync(progress, cancellationToken);
+        StoreProgram.Require(await StoreProgram.CallAsync(["recover", $"--data-dir={saved.Paths.Store(1)}", "--yes"], cancellationToken));
         // Stopping has undone the kernel's settings.
         await new MachineStarter(moved.Cluster, new Progress(TextWriter.Null, time), time).PrepareAsync(cancellationToken);
         var takeover = new ControlPlaneTakeover(moved, progress, time);
@@ -40,13 +34,6 @@ internal sealed class MachineMove(Member saved, Progress progress, TimeProvider 
         await takeover.RemindOfWorkersAsync(cancellationToken);
         return moved;
     }
-
-    /// <summary>A machine that may be a copy uploads nothing until the bucket has been named again.</summary>
-    internal static BackupSpec BackupsDuringMove(MachineSpec machine, Standing standing, bool namesBucket) =>
-        machine.Backups.Url is null || standing.MayWithdraw() ? machine.Backups
-        : namesBucket ? machine.Backups with { Url = null }
-        : throw new CommandException($"{MemberProof.Doubt(standing, machine)}. A copy would in time delete the original's backups. If it "
-            + $"is {machine.Name} itself, add --backup-url {machine.Backups.Url}; if it is a copy, add --backup-url with another prefix");
 
     /// <summary>The store's own list decides, because it also has a member whose join was interrupted.</summary>
     private async Task RequireAloneAsync(CancellationToken cancellationToken)

@@ -60,6 +60,7 @@ internal sealed class MachineRestore
             new KeptData(member.Paths).TakeKeys(keys, key.Trim(), progress);
             var settings = await File.ReadAllTextAsync(member.Paths.PkiFile(ClusterKeys.SettingsFile), cancellationToken);
             member = WithSettings(member, settings, backup.BucketUrl);
+            member = await WithoutTakenApiAddressAsync(member, progress, cancellationToken);
             (bucket ?? backup.AccessTo(member.Machine.Backups.Url))?.Save(member.Paths);
             await progress.StepAsync("restore", () => backup.RestoreAsync(member.Machine.StoreName, Member.PeerUrl(member.Machine.Address),
                 member.Paths.Store(1), cancellationToken), $"{backup.Name}, taken at {backup.TakenAt:u}");
@@ -96,6 +97,21 @@ internal sealed class MachineRestore
                 Interval = own.Backups.Interval ?? settings.Backups.Interval,
             },
         }).ApplyTo(member.Cluster.Spec));
+    }
+
+    /// <summary>The cluster that was backed up may still hold its API address. Clients would then reach either cluster there.</summary>
+    private static async Task<Member> WithoutTakenApiAddressAsync(Member member, Progress progress, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await MachineApiAddress.RequireFreeAsync(member.Machine, null, cancellationToken);
+            return member;
+        }
+        catch (ClusterException e)
+        {
+            progress.Line("!", "API address", Installation.Hint($"left out: {e.Message}. To add one later, run: mk init --api-address IP"));
+            return member.With(member.Cluster.Spec.On(member.Machine with { ApiAddress = null }));
+        }
     }
 
     private static async Task TakeOverAsync(Member member, Progress progress, TimeProvider time, CancellationToken cancellationToken)

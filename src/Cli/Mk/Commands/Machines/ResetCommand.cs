@@ -73,8 +73,6 @@ internal static class ResetCommand
             lines.Add($"To bring the cluster back {(backup is null ? "from its newest backup" : "with its last write")}:\n"
                 + $"  {Installation.RootCommand} init --name {name} --restore {Installation.Quote(backup ?? paths.Backups)} "
                 + $"--recovery-key {Installation.Quote(paths.PkiFile(ClusterKeys.RecoveryKeyFile))}{member.StateFlag}");
-        if (others == 0 && !standing.MayWithdraw() && member.Machine.Backups.Url is not null)
-            lines.Add($"If this was a copy of {name}, add --backup-url with another prefix, so that the original keeps its backups.");
         return string.Join('\n', lines);
     }
 

@@ -26,8 +26,7 @@ internal static class OnDemandBackup
             var spec = ClusterSpec.Load(paths)!;
             var url = options.Url(arguments, spec.Kind.Store().BucketOf(spec));
             var access = url is null ? null : options.Access(arguments, paths);
-            var name = string.Create(CultureInfo.InvariantCulture, $"on-demand-{time.GetUtcNow():yyyyMMdd'T'HHmmss'Z'}.db");
-            await SaveAsync(target, name, spec.Kind.Store(), cancellation);
+            var name = await SaveAsync(target, spec.Kind.Store(), time.GetUtcNow(), cancellation);
             string[] backup = [$"--backup-dir={paths.Backups}", $"--backup={name}"];
             var drill = await StoreProgram.CallAsync(["drill", .. backup], cancellation);
             if (drill.ExitCode != 0) return await StoreProgram.PrintAsync(drill);
@@ -38,22 +37,35 @@ internal static class OnDemandBackup
         return command;
     }
 
-    private static async Task SaveAsync(StoreTarget target, string name, IKindStore kind, CancellationToken cancellationToken)
+    /// <returns>The name of the backup. It contains the cluster's ID, because another cluster may upload to the same place.</returns>
+    private static async Task<string> SaveAsync(StoreTarget target, IKindStore kind, DateTimeOffset now,
+        CancellationToken cancellationToken)
     {
-        var file = Path.Combine(Directory.CreateDirectory(target.Paths.Backups, Private | UnixFileMode.UserExecute).FullName, name);
+        var folder = Directory.CreateDirectory(target.Paths.Backups, Private | UnixFileMode.UserExecute).FullName;
         try
         {
             var keys = kind.SealKeys(target.Paths);
             using var store = await target.OpenAnyAsync(cancellationToken);
-            // The keys come first, so that a power cut cannot leave a backup without them.
-            if (keys is not null)
-                ClusterKeys.WriteSealed(file + FetchedBackup.AttachmentSuffix, await File.ReadAllBytesAsync(keys, cancellationToken));
-            await StoreSnapshot.SaveAsync(store.Calls, file, cancellationToken);
+            var status = await store.Maintenance.StatusAsync(new(), new CallOptions(cancellationToken: cancellationToken));
+            var name = string.Create(CultureInfo.InvariantCulture, $"on-demand-{now:yyyyMMdd'T'HHmmss'Z'}-{status.Header.ClusterId:x}.db");
+            await WriteAsync(store, keys, Path.Combine(folder, name), cancellationToken);
+            return name;
         }
         catch (RpcException e)
         {
             cancellationToken.ThrowIfCancellationRequested();
             throw new CommandException($"cannot take a backup: {e.Status.Detail}");
+        }
+    }
+
+    private static async Task WriteAsync(StoreSession store, string? keys, string file, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // The keys come first, so that a power cut cannot leave a backup without them.
+            if (keys is not null)
+                ClusterKeys.WriteSealed(file + FetchedBackup.AttachmentSuffix, await File.ReadAllBytesAsync(keys, cancellationToken));
+            await StoreSnapshot.SaveAsync(store.Calls, file, cancellationToken);
         }
         finally
         {

@@ -38,6 +38,21 @@ internal static class DataChecks
                 "It would be lost with the machines.", "mk init --backup-url URL --backup-credentials FILE");
     }
 
+    public static IEnumerable<Finding> BackupsAreOwn(Facts facts)
+    {
+        var delete = $"if you do not need them, delete the files that `{Installation.RootCommand} store backups` lists for that cluster";
+        foreach (var other in facts.OtherClusters.Found)
+        {
+            var title = Text($"{other.Place} also has backups of {other.Name}: {other.Backups}, the last from {other.LastBackup:u}");
+            yield return other.RanAtSameTime
+                ? new Finding(Severity.Warning, title,
+                    "That cluster has run at the same time as this one. Neither deletes the other's backups, "
+                        + "and a restore asks which to take.",
+                    $"give one of the clusters another place; {delete}")
+                : new Finding(Severity.Note, title, "They take up space, because a cluster deletes only its own backups.", delete);
+        }
+    }
+
     /// <summary>Members that share a disk are one finding.</summary>
     public static IEnumerable<Finding> DisksHaveSpace(Facts facts) =>
         from member in facts.Processes
