@@ -42,12 +42,13 @@ internal static class DnsProcess
         log.Serving(watcher.Records.Domain, address.ToString(), ResolverFile.Describe(servers));
 
         var checks = new HealthChecks();
-        checks.Add("sync", HealthEndpoints.Readyz, () => watcher.HasSynced && custom.IsReady ? null : "Services are not synced yet");
+        checks.Add("sync", HealthEndpoints.Readyz, () => watcher.HasSynced ? null : "Services are not synced yet");
+        checks.Add("settings", HealthEndpoints.Readyz, () => custom.IsReady ? null : "the ConfigMap coredns-custom has not been read yet");
         await using var health = await ServeAsync(options.HealthPort, null);
         await using var metricsServer = await ServeAsync(options.MetricsPort, registry);
         await new LoopGroup()
             .Add("watcher", token => watcher.RunAsync(client, TimeProvider.System, token))
-            .Add("custom settings", token => FollowSettingsAsync(watcher, custom, new(client, logs, TimeProvider.System), token))
+            .Add("custom settings", token => custom.RunAsync(new(client, logs, TimeProvider.System), token))
             .Add("nodes", nodes.RunAsync)
             .Add("events", events.RunAsync)
             .Add("DNS over UDP", udp.RunAsync)
@@ -62,14 +63,6 @@ internal static class DnsProcess
 
     private static KubeClient Connect(DnsOptions options, KubeClientOptions settings) =>
         options.Kubeconfig.Length > 0 ? KubeClient.FromKubeConfig(options.Kubeconfig, settings) : KubeClient.InCluster(settings);
-
-    /// <summary>Starts when the API has responded, because readiness waits only briefly for the settings.</summary>
-    private static async Task FollowSettingsAsync(ClusterWatcher watcher, CustomWatcher custom, InformerFactory informers,
-        CancellationToken cancellationToken)
-    {
-        await watcher.WaitForSyncAsync(cancellationToken);
-        await custom.RunAsync(informers, cancellationToken);
-    }
 
     private static async Task FollowNameServersAsync(ClusterWatcher watcher, ResolverWatch file, IReadOnlyList<IPEndPoint> servers,
         ILogger log, CancellationToken cancellationToken)

@@ -3,10 +3,12 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.Addons.Dns.Custom;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Dns.Tests;
@@ -31,6 +33,29 @@ public sealed class CustomWatcherTests : IEventRecorder
         Assert.Equal(["InvalidConfiguration", "InvalidConfiguration", "InvalidConfiguration", "UnusedKey"], _reasons);
 
         CustomWatcher Start() => new(client, "cluster.local", this, TimeProvider.System, NullLogger.Instance);
+    }
+
+    [Fact]
+    public async Task The_server_is_not_ready_until_its_settings_have_been_read()
+    {
+        using var api = new InMemoryApi { Unlistable = "configmaps" };
+        await using var client = api.Client("mk-dns");
+        using var stop = new CancellationTokenSource();
+        var time = new FakeTimeProvider();
+        var watcher = new CustomWatcher(client, "cluster.local", this, time, NullLogger.Instance);
+        var running = watcher.RunAsync(new InformerFactory(client, NullLoggerFactory.Instance, TimeProvider.System), stop.Token);
+
+        for (var i = 0; i < 20; i++)
+        {
+            time.Advance(TimeSpan.FromMinutes(1));
+            await Task.Delay(10, stop.Token);
+            Assert.False(watcher.IsReady);
+        }
+
+        api.Unlistable = null;
+        await api.UntilAsync(() => watcher.IsReady, "the settings");
+        await stop.CancelAsync();
+        await Task.WhenAny(running);
     }
 
     void IEventRecorder.Event(IKubeObject about, string type, string reason, string message) => _reasons.Add(reason);

@@ -15,14 +15,12 @@ internal sealed class CustomWatcher(KubeClient client, string domain, IEventReco
 {
     private const string Namespace = "kube-system", Name = "coredns-custom", CopyName = "mk-dns-accepted";
 
-    /// <summary>The cluster's names are served even if the ConfigMap cannot be read.</summary>
-    private static readonly TimeSpan MaxFirstRead = TimeSpan.FromSeconds(5);
-
     private readonly TaskCompletionSource _read = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile CustomSettings? _settings;
 
     public CustomSettings Settings => _settings ?? CustomSettings.None;
 
+    /// <summary>Whether the settings have been read. Until then, the names of a stub domain would go to the wrong name servers.</summary>
     public bool IsReady => _read.Task.IsCompleted;
 
     public Task RunAsync(InformerFactory informers, CancellationToken cancellationToken)
@@ -30,8 +28,7 @@ internal sealed class CustomWatcher(KubeClient client, string domain, IEventReco
         var queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
         var maps = informers.For<ConfigMap>(Namespace, "metadata.name=" + Name);
         maps.AddHandler(_ => queue.Add(Name), (_, _) => queue.Add(Name), _ => queue.Add(Name));
-        return new LoopGroup(time).Add("informer", informers.RunAsync).Add("settings", FollowAsync).AddTask("first read", LimitWaitAsync)
-            .RunAsync(cancellationToken);
+        return new LoopGroup(time).Add("informer", informers.RunAsync).Add("settings", FollowAsync).RunAsync(cancellationToken);
 
         async Task FollowAsync(CancellationToken stop)
         {
@@ -51,12 +48,6 @@ internal sealed class CustomWatcher(KubeClient client, string domain, IEventReco
         _read.TrySetResult();
         if (isValid && copy is not null && !DataOf(copy).ToHashSet().SetEquals(DataOf(map)))
             await client.Resource<ConfigMap>().UpdateAsync(copy with { Data = map?.Data }, cancellationToken: cancellationToken);
-    }
-
-    private async Task LimitWaitAsync(CancellationToken cancellationToken)
-    {
-        await Task.Delay(MaxFirstRead, time, cancellationToken);
-        _read.TrySetResult();
     }
 
     private bool TryUse(ConfigMap? map)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Caching.Memory;
@@ -17,7 +18,12 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
     /// <summary>A response over TCP can have 64 KiB.</summary>
     private const int MaxCachedBytes = 16 * 1024 * 1024;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+    /// <summary>How long a query waits for all name servers together. By default, glibc's resolver waits twice for five seconds.</summary>
+    internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>After this time without a response, the next server is asked too. CoreDNS also moves on after two seconds.</summary>
+    private static readonly TimeSpan NextAttemptDelay = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan LoopCheckInterval = TimeSpan.FromSeconds(10);
 
     private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = MaxCachedBytes });
@@ -62,8 +68,11 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
         {
             foreach (var server in unknown.ToList())
             {
-                var response = await TryAskAsync(server, query, cancellationToken);
-                if (response is null or { Code: ResponseCode.ServFail or ResponseCode.Refused }) continue;
+                using var limit = new CancellationTokenSource(Timeout, time);
+                using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+                var response = await TryAskAsync(server, query, either.Token);
+                cancellationToken.ThrowIfCancellationRequested();
+                if (!IsGood(response)) continue;
                 unknown.Remove(server);
                 if (!response.HasText) continue;
                 log.LoopDetected(server.ToString());
@@ -108,35 +117,70 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
         }
     }
 
-    /// <summary>Asks one after another. A server that did not respond is asked last from then on.</summary>
+    /// <summary>Asks one server after another, and takes the first good response. Unlike CoreDNS, it goes on waiting for the earlier
+    /// servers. A server that did not respond in time is asked last from then on.</summary>
     private async Task<CachedResponse?> AskServersAsync(Upstream upstream, Query query)
     {
-        CachedResponse? failure = null;
-        foreach (var server in upstream.Servers)
+        using var limit = new CancellationTokenSource(Timeout, time);
+        var unasked = new Queue<IPEndPoint>(upstream.Servers);
+        var isOnlyServer = unasked.Count == 1;
+        List<Task<CachedResponse?>> attempts = [];
+        CachedResponse? result = null;
+        while (!IsGood(result) && !limit.IsCancellationRequested && unasked.TryDequeue(out var server))
         {
-            var response = await TryAskAsync(server, query, CancellationToken.None);
-            if (response is not null and not { Code: ResponseCode.ServFail or ResponseCode.Refused }) return response;
-            failure = response ?? failure;
-            if (response is null) upstream.MoveToEnd(server);
+            var attempt = TryAskAsync(server, query, limit.Token);
+            attempts.Add(attempt);
+            var first = Task.WhenAny(attempts);
+            await ((Task)first.WaitAsync(NextAttemptDelay, time, limit.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (first.IsCompleted)
+            {
+                await TakeAsync(await first);
+            }
+            else if (isOnlyServer && attempts.Count == 1)
+            {
+                unasked.Enqueue(server); // the query or its response may have been lost
+            }
+
+            if (!attempt.IsCompleted || await attempt is null)
+            {
+                upstream.MoveToEnd(server);
+            }
         }
 
-        if (failure is null && upstream.TakeWarning(time)) log.NoServerAnswers(ResolverFile.Describe(upstream.Servers));
-        return failure;
+        while (!IsGood(result) && attempts.Count > 0)
+        {
+            await TakeAsync(await Task.WhenAny(attempts));
+        }
+
+        if (attempts.Count > 0)
+        {
+            await limit.CancelAsync();
+        }
+
+        if (result is null && upstream.TakeWarning(time)) log.NoServerAnswers(ResolverFile.Describe(upstream.Servers));
+        return result;
+
+        async Task TakeAsync(Task<CachedResponse?> finished)
+        {
+            attempts.Remove(finished);
+            result = await finished ?? result;
+        }
     }
 
+    private static bool IsGood([NotNullWhen(true)] CachedResponse? response) =>
+        response is { Code: not (ResponseCode.ServFail or ResponseCode.Refused) };
+
+    /// <returns>Null if the server fails, or the wait is cancelled.</returns>
     private async Task<CachedResponse?> TryAskAsync(IPEndPoint server, Query query, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            var packet = await client.AskAsync(server, query, either.Token);
+            var packet = await client.AskAsync(server, query, cancellationToken);
             return ResponseReader.Records(packet, query.Question.Length) is { } records
                 ? new CachedResponse(packet, records, time.GetTimestamp())
                 : null;
         }
-        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException
-            && !cancellationToken.IsCancellationRequested)
+        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
             log.NoAnswer(server.ToString(), e.Message);
             return null;

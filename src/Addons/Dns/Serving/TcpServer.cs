@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
+using MiniKube.Addons.Dns.Forwarding;
 using MiniKube.Addons.Dns.Logging;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Limits;
@@ -99,17 +100,19 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
     private async Task ServeAsync(NetworkStream stream, IPAddress client, CancellationTokenSource limit)
     {
         do limit.CancelAfter(IdleTimeout);
-        while (await ServeOneAsync(stream, client, limit.Token));
+        while (await ServeOneAsync(stream, client, limit));
     }
 
-    private async Task<bool> ServeOneAsync(NetworkStream stream, IPAddress client, CancellationToken cancellationToken)
+    private async Task<bool> ServeOneAsync(NetworkStream stream, IPAddress client, CancellationTokenSource limit)
     {
+        var cancellationToken = limit.Token;
         var size = new byte[2];
         await stream.ReadExactlyAsync(size, cancellationToken);
         var length = BinaryPrimitives.ReadUInt16BigEndian(size);
         if (length > LargestQuery) return false;
         var packet = new byte[length];
         await stream.ReadExactlyAsync(packet, cancellationToken);
+        limit.CancelAfter(Forwarder.Timeout + IdleTimeout); // a client that waits for a slow name server is not idle
         if (await AnswerInTurnAsync(packet, client, cancellationToken) is not { } response) return false;
         BinaryPrimitives.WriteUInt16BigEndian(size, (ushort)response.Length);
         await stream.WriteAsync((byte[])[.. size, .. response], cancellationToken);
