@@ -87,4 +87,8 @@ internal static partial class ProxyLog
     [LoggerMessage(Level = LogLevel.Warning,
         Message = "nftables failed, so pods can forge fragments and ICMP errors, and cannot be throttled: {Reason}")]
     public static partial void PodPacketsNotFiltered(this ILogger log, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "nftables failed, so a firewall reload suspends network policies until their rules are restored: {Reason}")]
+    public static partial void PoliciesNotGuarded(this ILogger log, string reason);
 }

@@ -45,6 +45,29 @@ public sealed class NftablesSyncTests : IAsyncLifetime
         Assert.DoesNotContain("chain old", await NftAsync("list ruleset"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Edits_of_single_chains_and_maps_are_undone_and_remembered_clients_stay()
+    {
+        var table = new NftRules("10.244.0.0/16").Build([], 10256, []);
+        table.Declare("set", "affinity", "type ipv4_addr; flags dynamic,timeout; timeout 1h");
+        table.AddElement("service-nodeports", "tcp . 30000", "goto health-check");
+        var sync = new NftablesSync(_node, "ip kube-proxy");
+        await sync.ApplyAsync(table, default);
+        await NftAsync("add element ip kube-proxy affinity { 192.0.2.5 }");
+        var before = await ListAsync();
+
+        await NftAsync("flush chain ip kube-proxy services; flush map ip kube-proxy service-nodeports");
+        await NftAsync("add element ip kube-proxy cluster-ips { 192.0.2.6 }");
+        for (var i = 0; i < NftablesSync.ChecksPerRewrite; i++)
+        {
+            Assert.False(await sync.LostRulesAsync(default));
+        }
+
+        Assert.Equal(before, await ListAsync());
+
+        Task<string> ListAsync() => _node.RequireAsync("nft", ["--stateless", "list table ip kube-proxy"], null, default);
+    }
+
     private static NftTable Table(string chain)
     {
         var table = new NftTable(Name);

@@ -39,6 +39,9 @@ internal sealed partial class TestNode : ICommandRunner
 
     public Process Start(params string[] command) => Process.Start("nsenter", [$"--net=/run/netns/{Name}", .. command]);
 
+    public Process StartProgram(string program, IReadOnlyList<string> arguments) =>
+        ProcessCommandRunner.Start("nsenter", [$"--net=/run/netns/{Name}", program, .. arguments]);
+
     public Task<CommandResult> RunAsync(string program, IReadOnlyList<string> arguments, string? input,
         CancellationToken cancellationToken) =>
         _machine.RunAsync("nsenter", [$"--net=/run/netns/{Name}", program, .. arguments], input, cancellationToken);

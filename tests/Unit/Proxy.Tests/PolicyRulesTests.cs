@@ -71,6 +71,8 @@ public sealed class PolicyRulesTests
         var rules = Rules([Policy(new() { Ingress = [] })], Web, Pod("open", "10.244.1.3"), Pod("starting", null), Client);
         Assert.Equal(
             [
+                "-i veth+ -j MARK --set-xmark 0x10000/0x10000",
+                "-o veth+ -j MARK --set-xmark 0x10000/0x10000",
                 "-p tcp -m tcp ! --tcp-flags SYN,ACK SYN -m conntrack --ctstate RELATED,ESTABLISHED -j RETURN",
                 "! -p tcp -m conntrack --ctstate RELATED,ESTABLISHED -j RETURN",
                 "-d 10.244.1.0/24 -j MK-NETPOL-INGRESS",

@@ -39,7 +39,7 @@ public sealed class ProcessCommandRunner : ICommandRunner
         }
     }
 
-    private static Process Start(string program, IReadOnlyList<string> arguments)
+    internal static Process Start(string program, IReadOnlyList<string> arguments)
     {
         var info = new ProcessStartInfo(program)
         {
@@ -47,6 +47,7 @@ public sealed class ProcessCommandRunner : ICommandRunner
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
+            Environment = { ["HOME"] = "/dev/null" }, // an interactive nft would save its history there
         };
         foreach (var argument in arguments) info.ArgumentList.Add(argument);
         try

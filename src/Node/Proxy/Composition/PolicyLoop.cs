@@ -13,6 +13,7 @@ using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Policies;
 using MiniKube.Node.Proxy.Policies.Protections;
 using MiniKube.Node.Proxy.Protections;
+using MiniKube.Node.Proxy.Services;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Node.Proxy.Composition;
@@ -26,6 +27,7 @@ public sealed class PolicyLoop : IDisposable
 
     private readonly ProxyOptions _options;
     private readonly InformerFactory _informers;
+    private readonly ICommandRunner _commands;
     private readonly Dictionary<IpFamily, IptablesSync> _iptables;
     private readonly PodPacketLoop _podPackets;
     private readonly TimeProvider _time;
@@ -42,11 +44,13 @@ public sealed class PolicyLoop : IDisposable
     private TimeSpan _pause;
     private volatile string? _problem = "network policies were not written yet";
     private SortedSet<string> _tooLarge = [];
+    private bool _needsGuard;
 
     public PolicyLoop(ProxyOptions options, InformerFactory informers, ICommandRunner commands, TimeProvider time, ILogger log,
         KernelFeatures? features = null, IEventRecorder? events = null)
     {
         _events = events;
+        _commands = commands;
         var tables = TablesFor(features ??= new());
         (_options, _informers, _time, _log) = (options, informers, time, log);
         // On a machine, the rules against link-local addresses would only hit its bridges: those of pods are never forwarded.
@@ -72,12 +76,15 @@ public sealed class PolicyLoop : IDisposable
 
     public IReadOnlyList<LocalPod> LocalPods => _podPackets.Pods;
 
+    internal PolicyGuard? Guard { get; init; }
+
     public static IReadOnlyList<string> TablesFor(KernelFeatures features) => features.HasSenderCheck ? Tables : ["mangle"];
 
     /// <summary>Runs until cancelled. The rules stay, so that policies hold while the proxy is away.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         WatchAddresses();
+        await GuardAsync(await MayHavePoliciesAsync(cancellationToken), cancellationToken);
         await _podPackets.SyncAsync(cancellationToken);
         // The limits for pod packets must not wait for the API server.
         await new LoopGroup(_time).Add("pod packets", _podPackets.RunAsync).Add("policies", RunPoliciesAsync).RunAsync(cancellationToken);
@@ -92,6 +99,32 @@ public sealed class PolicyLoop : IDisposable
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
         await Task.WhenAll(_released.RunAsync(cancellationToken), ReconcileLoop.RunAsync(
             _queue, 1, (key, token) => key == Check ? CheckAsync(token) : SyncAsync(token), _log, cancellationToken));
+    }
+
+    /// <summary>Until the first write, the rules of an earlier proxy process tell whether there are policies. If they are gone, as after
+    /// a reboot, there may be some.</summary>
+    private async Task<bool> MayHavePoliciesAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var saved = SavedTable.Parse(await new ProcessIptables(_commands, _options.Families[0]).SaveAsync("mangle", cancellationToken));
+            var areGone = saved.Owned.GetValueOrDefault(RuleSet.Canary) is null or [];
+            var entry = saved.Owned.GetValueOrDefault(PolicyRules.Entry) ?? [];
+            return areGone || entry.Exists(rule => rule.Contains(PolicyRules.SeenMark, StringComparison.Ordinal));
+        }
+        catch (CommandException)
+        {
+            return false; // the first write reports the error
+        }
+    }
+
+    private async Task GuardAsync(bool isNeeded, CancellationToken cancellationToken)
+    {
+        _needsGuard = isNeeded;
+        if (Guard is not null)
+        {
+            await (isNeeded ? Guard.EnableAsync(cancellationToken) : Guard.DisableAsync());
+        }
     }
 
     /// <summary>Without it, a new pod waits until the API server knows its address.</summary>
@@ -150,6 +183,11 @@ public sealed class PolicyLoop : IDisposable
         var (started, changed) = (_time.GetTimestamp(), 0);
         var tooLarge = new SortedSet<string>(StringComparer.Ordinal);
         List<PolicyPod> addressed = [];
+        if (policies.Count == 0)
+        {
+            await GuardAsync(isNeeded: false, cancellationToken);
+        }
+
         foreach (var (family, iptables) in _iptables)
         {
             var objects = new PolicyObjects(family, pods, namespaces);
@@ -160,6 +198,12 @@ public sealed class PolicyLoop : IDisposable
             changed += await iptables.ApplyAsync(rules, cancellationToken);
             addressed.AddRange(objects.Pods);
         }
+
+        if (policies.Count > 0 && !_needsGuard)
+        {
+            await GuardAsync(isNeeded: true, cancellationToken);
+        }
+
         _released.Update(addressed, hasPolicies: policies.Count > 0);
         if (tooLarge.Count > 0 && !tooLarge.SetEquals(_tooLarge))
             _log.PoliciesTooLarge(string.Join(", ", tooLarge), PolicyRules.MaxRulesPerNamespace, PolicyBudget.Size.Refuse(""));
@@ -191,6 +235,7 @@ public sealed class PolicyLoop : IDisposable
     {
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
         _podPackets.RequestSync();
+        await GuardAsync(_needsGuard, cancellationToken);
         if (!_addresses.IsWatching)
         {
             WatchAddresses();

@@ -44,8 +44,9 @@ internal static class ProxyProcess
         var events = new EventRecorder(client, "kube-proxy", options.NodeName, TimeProvider.System, log);
         using var loop = new ProxyLoop(options, options.NodeName, client.Server, informers, commands, healthChecks,
             new ProxyMetrics(registry), events, TimeProvider.System, log, features);
+        await using var guard = new PolicyGuard(options.Families, commands, ProcessCommandRunner.Start, log);
         using var policies = !options.HasPodNetwork ? null
-            : new PolicyLoop(options, informers, commands, TimeProvider.System, log, features, events);
+            : new PolicyLoop(options, informers, commands, TimeProvider.System, log, features, events) { Guard = guard };
         if (policies is null) await RemovePoliciesAsync(commands, features, cancellationToken);
         var checks = ChecksOf(loop, policies);
         var connections = new EndpointConnections(options, commands, registry, TimeProvider.System, log);

@@ -26,7 +26,8 @@ internal sealed class ApiAddress(string file, Uri readiness, ICommandRunner comm
         SslOptions = ClientTls.Unverified(),
     })
     {
-        Timeout = TimeSpan.FromSeconds(3),
+        // A slow answer counts. A server that gives none for this long hangs, and loses the address at once.
+        Timeout = TimeSpan.FromSeconds(15),
     };
 
     private int _checksLeft;
@@ -82,7 +83,8 @@ internal sealed class ApiAddress(string file, Uri readiness, ICommandRunner comm
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            if (e is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError }) _checksLeft = 0;
+            var isGone = e is OperationCanceledException or HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
+            _checksLeft = isGone ? 0 : _checksLeft;
         }
         return _checksLeft > 0;
     }

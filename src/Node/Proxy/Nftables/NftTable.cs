@@ -73,6 +73,24 @@ public sealed class NftTable(string name)
             changed.Count + stale.Count(held._rules.ContainsKey));
     }
 
+    /// <summary>One transaction that undoes the edits of other programs. Sets with a timeout are filled at run time, and stay as they are.
+    /// </summary>
+    internal string Rewrite()
+    {
+        var text = new StringBuilder();
+        foreach (var (key, declaration) in _declarations)
+        {
+            text.Append($"add {key}{declaration}\n");
+            var isFilledAtRunTime = declaration.Contains("timeout", StringComparison.Ordinal);
+            if (key.Split(' ')[0] is "chain" or "map" or "set" && !isFilledAtRunTime)
+            {
+                text.Append($"flush {key}\n");
+            }
+        }
+
+        return text.AppendJoin("", _rules.Values.SelectMany(rules => rules)).AppendJoin("", _elements.Values).ToString();
+    }
+
     private static IEnumerable<string> Differing(Dictionary<string, string> these, Dictionary<string, string> others) =>
         these.Keys.Where(key => others.GetValueOrDefault(key) != these[key]);
 

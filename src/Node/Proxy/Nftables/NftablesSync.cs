@@ -7,8 +7,13 @@ namespace MiniKube.Node.Proxy.Nftables;
 /// <param name="table">With its family: <c>ip kube-proxy</c>.</param>
 public sealed class NftablesSync(ICommandRunner commands, string table)
 {
+    /// <summary>Edits of single chains and maps cannot be detected cheaply. Like kube-proxy, the proxy therefore rewrites all of them now
+    /// and then: with the default period, every half hour.</summary>
+    internal const int ChecksPerRewrite = 60;
+
     private NftTable? _held;
     private bool _hasLeftovers;
+    private int _checks;
 
     public int HeldChains => _held?.Chains ?? 0;
 
@@ -37,9 +42,15 @@ public sealed class NftablesSync(ICommandRunner commands, string table)
     {
         if (_held is null) return false;
         var listed = await commands.RunAsync("nft", ["--json", $"list chain {table} {_held.LastHook}"], null, cancellationToken);
-        if (listed.Output.Contains("\"rule\"", StringComparison.Ordinal)) return false;
-        _held = null;
-        return true;
+        var isLost = !listed.Output.Contains("\"rule\"", StringComparison.Ordinal);
+        if (!isLost && ++_checks % ChecksPerRewrite == 0)
+        {
+            var rewritten = await commands.RunAsync("nft", ["-f", "-"], _held.Rewrite(), cancellationToken);
+            isLost = rewritten.ExitCode != 0;
+        }
+
+        _held = isLost ? null : _held;
+        return isLost;
     }
 
     /// <summary>Removes the table. Where <c>nft</c> is not installed, there is none.</summary>

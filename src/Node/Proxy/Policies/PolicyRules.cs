@@ -15,7 +15,11 @@ namespace MiniKube.Node.Proxy.Policies;
 public sealed class PolicyRules
 {
     /// <summary>Each packet enters here.</summary>
-    private const string Entry = "MK-NETPOL";
+    internal const string Entry = "MK-NETPOL";
+
+    /// <summary>While there are policies, the packets of pods get this mark. One that lacks it shows that the rules are gone.</summary>
+    internal const string SeenMark = "0x10000";
+
     private const string Senders = "MK-NETPOL-SENDERS";
     private const string Allowed = "0x20000/0x20000";
     private const string Allow = "MARK --set-xmark " + Allowed;
@@ -64,6 +68,7 @@ public sealed class PolicyRules
         var hasPods = byLink || podCidrs is { Count: > 0 };
         if (hasPods) CheckSenders(rules);
         if (policies.Count == 0) return rules;
+        MarkAsSeen(rules);
         if (objects.Family == IpFamily.V6) BlockLinkLocal(rules);
         if (!hasPods) return rules;
         // A SYN is always checked: the kernel takes it for established if an earlier pod with the address had such a connection.
@@ -92,6 +97,14 @@ public sealed class PolicyRules
         IPNetwork[] networks = [.. podCidrs.Select(cidr => IPNetwork.Parse(cidr))];
         return _local.Select(p => p.Ip).Concat(running.Select(p => _objects.Family.First(p.Addresses))).OfType<string>()
             .Select(ip => System.Net.IPAddress.Parse(ip)).Any(ip => !networks.Any(n => n.Contains(ip)));
+    }
+
+    private static void MarkAsSeen(RuleSet rules)
+    {
+        foreach (var direction in (PolicyDirection[])[PolicyDirection.Egress, PolicyDirection.Ingress])
+        {
+            rules.Mangle.Add(Entry, direction.OwnLink with { Target = $"MARK --set-xmark {SeenMark}/{SeenMark}" });
+        }
     }
 
     /// <summary>Pods must not avoid policies through the IPv6 addresses that the kernel gives each interface.</summary>

@@ -21,7 +21,7 @@ public sealed class ApiAddressTests : IAsyncLifetime
         _servers = await HealthServer.StartAsync(new HealthServerOptions { Port = 0, Tls = false }, http =>
         {
             http.Response.StatusCode = http.Request.Path == _notReady ? 500 : 200;
-            return Task.CompletedTask;
+            return Task.Delay(TimeSpan.FromSeconds(http.Request.Path == "/slow" ? 3.5 : 0), http.RequestAborted);
         }, NullLoggerFactory.Instance, default);
     }
 
@@ -73,6 +73,21 @@ public sealed class ApiAddressTests : IAsyncLifetime
         await Task.WhenAny(running);
 
         Assert.Empty(await HeldAsync(host));
+    }
+
+    [Fact]
+    public async Task A_server_that_answers_slowly_gets_the_address()
+    {
+        var host = await _network.AddHostAsync(1, "192.0.2.11");
+        using var address = On(host, "/slow");
+
+        await address.CheckAsync(default);
+
+        await TwoSubnets.UntilAsync(async () =>
+        {
+            await address.Failover.TickAsync(default);
+            return await HeldAsync(host) == Address;
+        });
     }
 
     private static async Task<string> HeldAsync(TestNode host) => string.Join(' ', await ApiAddress.On(host).ListAsync(default));
