@@ -14,11 +14,14 @@ rules:
 - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}
 - {apiGroups: [networking.k8s.io], resources: [ingressclasses, ingresses], verbs: [list, watch]}
 - {apiGroups: [networking.k8s.io], resources: [ingresses/status], verbs: [update]}
-- {apiGroups: [gateway.networking.k8s.io], resources: [gatewayclasses, gateways, httproutes, referencegrants], verbs: [list, watch]}
+- apiGroups: [gateway.networking.k8s.io]
+  resources: [backendtlspolicies, gatewayclasses, gateways, httproutes, referencegrants]
+  verbs: [list, watch]
 - {apiGroups: [gateway.networking.k8s.io], resources: [gatewayclasses/status, gateways/status, httproutes/status], verbs: [update]}
 - apiGroups: [apiextensions.k8s.io]
   resources: [customresourcedefinitions]
   resourceNames:
+  - backendtlspolicies.gateway.networking.k8s.io
   - gatewayclasses.gateway.networking.k8s.io
   - gateways.gateway.networking.k8s.io
   - httproutes.gateway.networking.k8s.io

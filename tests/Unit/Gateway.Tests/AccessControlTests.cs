@@ -21,13 +21,15 @@ public sealed class AccessControlTests(Backends backends) : GatewayWorld(backend
         await Api.ApplyAsync(With(Nginx + "whitelist-source-range: office", ingress));
         await EventuallyAsync("403", () => AskAsync("http://shop.test/"));
         await Api.UntilAsync(() => !HasAddress() && Warning() is not null, "a warning instead of the address");
+        Assert.All(Status().Ports!, port => Assert.Equal("mk.dev/AccessControlNotEnforced", port.Error));
         Assert.Matches("^not served: .*/whitelist-source-range; .office. is not an IP .* correct it.* use the class of", Warning());
 
         await Api.ApplyAsync(With(Nginx + "whitelist-source-range: ''", ingress));
         await EventuallyAsync("a /", () => AskAsync("http://shop.test/"));
         await Api.UntilAsync(HasAddress, "the address");
 
-        bool HasAddress() => All<Ingress>("ingresses").Single().Status?.LoadBalancer?.Ingress is { Count: > 0 };
+        IngressLoadBalancerIngress Status() => All<Ingress>("ingresses").Single().Status?.LoadBalancer?.Ingress?.Single() ?? new();
+        bool HasAddress() => Status().Ip is not null;
         string? Warning() => (string?)Api.All("events")
             .FirstOrDefault(e => ((string?)e["type"], (string?)e["reason"]) == ("Warning", "AccessControlNotEnforced"))?["message"];
     }

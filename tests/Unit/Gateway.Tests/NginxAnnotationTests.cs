@@ -81,9 +81,10 @@ public sealed class NginxAnnotationTests(Backends backends) : GatewayWorld(backe
             http://query/x?y=1 => a /i?p=x&y=1
             http://away/x => 302 https://new.test/x
             http://root/ => 302 /app
+            http://variable/ => 403
             """);
         await EventAsync("path /( is not a valid regular expression");
-        await EventAsync("rewrite-target is ignored");
+        await EventAsync("rewrite-target must have no variables");
     }
 
     [Fact]
@@ -106,7 +107,7 @@ public sealed class NginxAnnotationTests(Backends backends) : GatewayWorld(backe
         await StartAsync(Site("one", "backend-protocol: HTTPS; upstream-vhost: inner; x-forwarded-prefix: /p", "Prefix / tls"),
             Site("two", "backend-protocol: grpc", "Prefix / h2"), Site("three", "backend-protocol: GRPCS", "Prefix / tls"),
             Site("verified", "backend-protocol: HTTPS; proxy-ssl-verify: 'on'", "Prefix / tls"));
-        await AssertAnswersAsync("http://one/ => tls /\nhttp://two/ => h2 /\nhttp://three/ => tls /\nhttp://verified/ => 503");
+        await AssertAnswersAsync("http://one/ => tls /\nhttp://two/ => h2 /\nhttp://three/ => tls /\nhttp://verified/ => 403");
         using var response = await SendAsync("http://one/");
         Assert.Equal(("inner", "/p"), (HeaderOf(response, "seen-Host"), HeaderOf(response, "seen-X-Forwarded-Prefix")));
     }

@@ -18,7 +18,7 @@ internal sealed record Problem(string Reason, string Message)
             ? new Problem(reason, $"unsupported field: {string.Join(", ", names)}")
             : null;
 
-    /// <summary>Names the annotations that ask for access control; null if there are none.</summary>
+    /// <summary>Names the annotations with rules that are not honored; null if there are none.</summary>
     public static Problem? OfUnenforced(string reason, IReadOnlyList<string> annotations) =>
         annotations.Count == 0 ? null : new Problem(reason, $"{IngressAccessControl.Explain(annotations)}. {IngressAccessControl.Remedy}");
 }
@@ -40,6 +40,8 @@ internal sealed record ClusterState(GatewayDemand Demand, IReadOnlyCollection<Ht
     ILister<Namespace> Namespaces, IReadOnlyDictionary<(string Namespace, string Name), SecretCertificate> Certificates,
     IReadOnlyList<string> Addresses, DateTimeOffset Now)
 {
+    public IReadOnlyCollection<BackendTlsPolicy> TlsPolicies { get; init; } = [];
+
     /// <summary>Finds the port of a Service by its number, or else by its name.</summary>
     public (Backend? Backend, Problem? Problem) FindBackend(string ns, string name, int? number, string? portName = null)
     {
@@ -51,10 +53,14 @@ internal sealed record ClusterState(GatewayDemand Demand, IReadOnlyCollection<Ht
         var isExternal = service.Type == "ExternalName";
         if (isExternal && number > 0) port ??= new ServicePort { Port = number.Value };
         if (port is null) return (null, new("BackendNotFound", $"Service {key} has no TCP port {portName}{number}"));
-        var protocol = port.AppProtocol?.ToLowerInvariant();
-        return (new Backend(key, port.Name ?? "", protocol is "kubernetes.io/h2c" or "h2c" or "grpc" or "grpcs")
+        var protocol = IngressSettings.ProtocolOf(found) ?? port.AppProtocol?.ToLowerInvariant();
+        var isHttp2 = protocol is "kubernetes.io/h2c" or "h2c" or "grpc" or "grpcs" or "h2";
+        var isTls = protocol is "https" or "tls" or "grpcs" or "h2" or "kubernetes.io/wss" or "wss";
+        var isPlain = protocol is null or "http" or "http2" or "tcp" or "kubernetes.io/ws" or "ws" or "grpc-web";
+        return (new Backend(key, port.Name ?? "", isHttp2)
         {
-            IsTls = protocol is "https" or "tls" or "grpcs" or "kubernetes.io/wss",
+            IsTls = isTls,
+            UnknownProtocol = isHttp2 || isTls || isPlain ? null : port.AppProtocol,
             ExternalAddress = isExternal ? $"{service.ExternalName}:{(port.TargetPort?.Int is > 0 and var to ? to : port.Port)}" : null,
         }, null);
     }

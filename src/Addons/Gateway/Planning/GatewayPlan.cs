@@ -9,11 +9,15 @@ namespace MiniKube.Addons.Gateway.Planning;
 /// <summary>What to serve and what to report, computed from the objects of the cluster.</summary>
 internal sealed class GatewayPlan
 {
-    private GatewayPlan(IngressRoutes ingresses) => Ports = new()
+    private GatewayPlan(IngressRoutes ingresses)
     {
-        [GatewayDemand.HttpPort] = new PortRoutes(isTls: false, ingresses),
-        [GatewayDemand.HttpsPort] = new PortRoutes(isTls: true, ingresses),
-    };
+        var https = new PortRoutes(isTls: true, ingresses);
+        Ports = new()
+        {
+            [GatewayDemand.HttpPort] = new PortRoutes(isTls: false, ingresses) { HttpsPort = https },
+            [GatewayDemand.HttpsPort] = https,
+        };
+    }
 
     /// <summary>By the port on which the pod listens.</summary>
     public Dictionary<int, PortRoutes> Ports { get; }
@@ -21,7 +25,7 @@ internal sealed class GatewayPlan
     /// <summary>The objects whose status has to be written, with their new status, by uid.</summary>
     public Dictionary<string, IKubeObject> Updates { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The problems of Ingresses, which have no conditions.</summary>
+    /// <summary>The problems that are reported as events.</summary>
     public List<(IKubeObject About, Problem Problem)> Warnings { get; } = [];
 
     public static GatewayPlan For(ClusterState state)
@@ -41,6 +45,7 @@ internal sealed class GatewayPlan
         {
             var status = RouteAttachment.Attach(route, gateways, state);
             plan.Update(route with { Status = status }, route.Status ?? new(), status);
+            plan.Warn(route, status.Parents.Where(p => p.ControllerName == GatewayDemand.ControllerName).SelectMany(p => p.Conditions));
         }
 
         // 3. Open the ports, and report on the Gateways, which count their routes.
@@ -49,6 +54,7 @@ internal sealed class GatewayPlan
             gateway.AddTo(plan.Ports);
             var status = gateway.Status();
             plan.Update(gateway.Gateway with { Status = status }, gateway.Gateway.Status ?? new(), status);
+            plan.Warn(gateway.Gateway, status.Conditions);
         }
 
         foreach (var gateway in gateways) gateway.AddRefusalsTo(plan.Ports);
@@ -66,6 +72,13 @@ internal sealed class GatewayPlan
         where TStatus : ApiRecord
     {
         if (!JsonNode.DeepEquals(ApiJson.ToDocument(before), ApiJson.ToDocument(after))) Updates[updated.Uid] = updated;
+    }
+
+    /// <summary>Repeats the conditions that say why the object, or a part of it, is not served.</summary>
+    private void Warn(IKubeObject about, IEnumerable<Condition> conditions)
+    {
+        var problems = conditions.Where(c => c.Type is "Accepted" or "ResolvedRefs" or "PartiallyInvalid" && c.Reason != c.Type);
+        Warnings.AddRange(problems.Select(c => (about, new Problem(c.Reason, c.Message))));
     }
 
     private void ReportOn(GatewayClass gatewayClass, DateTimeOffset now)

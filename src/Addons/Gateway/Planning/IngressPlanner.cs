@@ -18,18 +18,29 @@ internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, Ingre
     /// <summary>The last rules of hosts. A restricted default is one, because the rules of broader hosts precede defaults.</summary>
     private readonly List<(string Host, Route Route)> _lastRules = [];
 
+    /// <summary>What Ingresses that are meant for one port do on the other. An equal rule that is meant for that port comes first.
+    /// </summary>
+    private readonly List<(string Host, Route Route)> _otherPortRules = [];
+
     public void AddAll()
     {
-        // A refused canary must not take the requests of an Ingress that is served.
-        foreach (var ingress in state.Demand.Ingresses.OrderBy(i => IsRefused(i) && IngressAccessControl.IsCanary(i)))
+        foreach (var ingress in state.Demand.Ingresses)
         {
-            if (IsRefused(ingress)) Refuse(ingress);
-            else Serve(ingress);
-            AddCertificates(ingress);
             Publish(ingress);
+
+            // A canary has no requests of its own: it only takes a share of its main Ingress's. Without it, that one gets them all.
+            if (IngressAccessControl.IsCanary(ingress))
+            {
+                continue;
+            }
+
+            var settings = IngressSettings.Of(ingress);
+            if (IsRefused(ingress)) Refuse(ingress, settings);
+            else Serve(ingress, settings);
+            AddCertificates(ingress);
         }
 
-        foreach (var (host, route) in _lastRules) routes.Rules.Add(host, route);
+        foreach (var (host, route) in _otherPortRules.Concat(_lastRules)) routes.Rules.Add(host, route);
 
         // Other hosts go to an Ingress that has nothing but a default backend, if there is one.
         foreach (var (_, route) in _defaults.OrderBy(d => d.HasRules).Take(1)) routes.Defaults.Add("", route);
@@ -40,35 +51,51 @@ internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, Ingre
 
     private bool IsRefused(Ingress ingress) => _refusals.ContainsKey(ingress.Key);
 
-    private void Serve(Ingress ingress)
+    private void Serve(Ingress ingress, IngressSettings settings)
     {
-        var own = new NginxRoutes(ingress, state);
+        var own = new NginxRoutes(ingress, settings, state);
         foreach (var rule in ingress.Spec?.Rules ?? [])
         {
             var host = rule.Host ?? "";
-            foreach (var path in rule.Http?.Paths ?? []) routes.Rules.Add(host, own.To(host, path.PathType, path.Path ?? "", path.Backend));
-            if (own.RootRedirect is { } redirect) routes.Rules.Add(host, redirect);
+            foreach (var path in rule.Http?.Paths ?? []) AddRule(host, own.To(path.PathType, path.Path ?? "", path.Backend), settings);
+            if (own.RootRedirect is { } redirect) AddRule(host, redirect, settings);
         }
 
-        if (ingress.Spec?.DefaultBackend is { } backend) AddDefault(ingress, host => own.To(host, backend));
+        if (ingress.Spec?.DefaultBackend is { } backend) AddDefault(ingress, own.To(backend));
         else if (own.IsRestricted) RefuseHostsWithoutPaths(ingress);
         foreach (var problem in own.Problems.Distinct()) plan.Warnings.Add((ingress, problem));
         if (state.Demand.IngressClasses.FirstOrDefault(c => c.Name == GatewayDemand.ClassOf(ingress)) is { Spec.Parameters: not null } of)
             plan.Warnings.Add((ingress, new("InvalidParameters", $"IngressClass {of.Name}: unsupported field: parameters")));
     }
 
-    private void Refuse(Ingress ingress)
+    private void Refuse(Ingress ingress, IngressSettings settings)
     {
         foreach (var rule in ingress.Spec?.Rules ?? [])
         {
             foreach (var path in rule.Http?.Paths ?? [])
-                routes.Rules.Add(rule.Host ?? "", Forbidden(ingress, RefusedPaths.MatchOf(path.PathType, path.Path ?? "")));
+            {
+                var pathType = settings.UsesRegex && path.PathType != "Exact" ? "ImplementationSpecific" : path.PathType;
+                AddRule(rule.Host ?? "", Forbidden(ingress, RefusedPaths.MatchOf(pathType, path.Path ?? "")), settings);
+            }
         }
 
-        if (ingress.Spec?.DefaultBackend is not null) AddDefault(ingress, _ => Forbidden(ingress, TextMatch.PathPrefix("/")));
+        if (ingress.Spec?.DefaultBackend is not null) AddDefault(ingress, Forbidden(ingress, TextMatch.PathPrefix("/")));
         else RefuseHostsWithoutPaths(ingress);
-        var message = $"not served: {_refusals[ingress.Key]}. {IngressAccessControl.Remedy}";
-        plan.Warnings.Add((ingress, new(IngressAccessControl.Reason, message)));
+    }
+
+    /// <summary>On port 80, a route that is meant for port 443 redirects. On port 443, a route that is meant for port 80 only keeps
+    /// restricted requests from broader rules.</summary>
+    private void AddRule(string host, Route route, IngressSettings settings)
+    {
+        routes.Rules.Add(host, route with { OnlyTls = settings.OnlyTls });
+        if (settings.OnlyTls == true)
+        {
+            _otherPortRules.Add((host, route));
+        }
+        else if (settings.OnlyTls == false && route.IsRestricted)
+        {
+            _otherPortRules.Add((host, Route.Forbidden(route.Match) with { Source = route.Source }));
+        }
     }
 
     private static Route Forbidden(Ingress ingress, TextMatch path) =>
@@ -77,24 +104,35 @@ internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, Ingre
     private void RefuseHostsWithoutPaths(Ingress ingress) => _lastRules.AddRange((ingress.Spec?.Rules ?? [])
         .Where(rule => rule is { Http: null, Host.Length: > 0 }).Select(r => (r.Host!, Forbidden(ingress, TextMatch.PathPrefix("/")))));
 
-    private void AddDefault(Ingress ingress, Func<string, Route> routeOf)
+    private void AddDefault(Ingress ingress, Route route)
     {
         var rules = ingress.Spec!.Rules ?? [];
         foreach (var host in rules.Select(r => r.Host ?? "").Where(h => h.Length > 0).Distinct())
         {
-            var route = routeOf(host);
             if (route.IsRestricted) _lastRules.Add((host, route));
             else routes.Defaults.Add(host, route);
         }
 
-        _defaults.Add((rules.Count > 0, routeOf("")));
+        _defaults.Add((rules.Count > 0, route));
     }
 
     private void AddCertificates(Ingress ingress)
     {
-        foreach (var tls in (ingress.Spec?.Tls ?? []).Where(t => !string.IsNullOrEmpty(t.SecretName)))
+        var ownHosts = (ingress.Spec?.Rules ?? []).Select(rule => rule.Host ?? "").Where(host => host.Length > 0).ToList();
+        foreach (var tls in ingress.Spec?.Tls ?? [])
         {
-            var certificate = state.Certificates[(ingress.Namespace, tls.SecretName!)];
+            var certificate = string.IsNullOrEmpty(tls.SecretName) ? null : state.Certificates[(ingress.Namespace, tls.SecretName)];
+            var named = tls.Hosts is [_, ..] ? tls.Hosts : ownHosts;
+            foreach (var host in named.Union(ownHosts.Where(own => PortRoutes.IsValidFor(certificate?.Context, own))))
+            {
+                routes.TlsHosts.Add(host, ingress.Key);
+            }
+
+            if (certificate is null)
+            {
+                continue;
+            }
+
             if (certificate.Context is null)
             {
                 plan.Warnings.Add((ingress, new Problem("InvalidCertificateRef", certificate.Error!)));
@@ -108,13 +146,21 @@ internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, Ingre
 
     private void Publish(Ingress ingress)
     {
-        var published = IsRefused(ingress) ? [] : state.Addresses;
-        var addresses = new IngressLoadBalancerStatus
+        List<IngressLoadBalancerIngress> entries = [.. state.Addresses.Select(address => IPAddress.TryParse(address, out _)
+            ? new IngressLoadBalancerIngress { Ip = address } : new IngressLoadBalancerIngress { Hostname = address })];
+        if (_refusals.TryGetValue(ingress.Key, out var refusal))
         {
-            Ingress = published.Count == 0 ? null : [.. published.Select(address => IPAddress.TryParse(address, out _)
-                ? new IngressLoadBalancerIngress { Ip = address } : new IngressLoadBalancerIngress { Hostname = address })],
-        };
+            plan.Warnings.Add((ingress, new(IngressAccessControl.Reason, $"not served: {refusal}. {IngressAccessControl.Remedy}")));
+
+            // An Ingress has no conditions. The error of a port is the only place for a reason in its status.
+            entries = [new() { Ports = [RefusedPort(GatewayDemand.HttpPort), RefusedPort(GatewayDemand.HttpsPort)] }];
+        }
+
+        var addresses = new IngressLoadBalancerStatus { Ingress = entries.Count == 0 ? null : entries };
         var updated = ingress with { Status = new IngressStatus { LoadBalancer = addresses } };
         plan.Update(updated, ingress.Status?.LoadBalancer ?? new(), addresses);
+
+        static IngressPortStatus RefusedPort(int port) =>
+            new() { Port = port, Protocol = "TCP", Error = "mk.dev/" + IngressAccessControl.Reason };
     }
 }

@@ -8,43 +8,32 @@ using MiniKube.Machinery.Api.Types.Networking;
 
 namespace MiniKube.Addons.Gateway.Planning;
 
-/// <summary>Makes the routes of one Ingress, as its annotations for ingress-nginx ask.</summary>
+/// <summary>Makes the routes of one Ingress, as its annotations ask. Most of them are those of ingress-nginx.</summary>
 internal sealed class NginxRoutes
 {
     private const string Reason = "UnsupportedValue";
     private static readonly TimeSpan MaxMatchTime = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The annotations that are honored, without their prefix. It starts with those of <see cref="NginxAccess"/>.</summary>
-    private readonly HashSet<string> _known =
-        ["auth-type", "auth-secret", "allowlist-source-range", "whitelist-source-range", "denylist-source-range"];
-
     private readonly Ingress _ingress;
     private readonly ClusterState _state;
+    private readonly IngressSettings _settings;
     private readonly Route _common;
     private readonly IReadOnlyList<RouteFilter> _filters;
-    private readonly string? _rewrite;
-    private readonly string? _protocol;
-    private readonly bool _usesRegex;
-    private readonly bool _redirectsTlsHosts;
 
-    public NginxRoutes(Ingress ingress, ClusterState state)
+    public NginxRoutes(Ingress ingress, IngressSettings settings, ClusterState state)
     {
-        (_ingress, _state) = (ingress, state);
-        _rewrite = Read("rewrite-target", PathRewrite.IsSupported, "have no variables other than $1 to $9");
-        _usesRegex = IsOn("use-regex") || _rewrite is not null;
-        _redirectsTlsHosts = IsOn("ssl-redirect");
-        _protocol = OneOf("backend-protocol", "HTTP", "HTTPS", "GRPC", "GRPCS");
-        _filters = [.. SetHeader("upstream-vhost", "Host"), .. SetHeader("x-forwarded-prefix", "X-Forwarded-Prefix")];
+        (_ingress, _settings, _state) = (ingress, settings, state);
+        _filters = [.. SetHeader("Host", settings.BackendHost), .. SetHeader("X-Forwarded-Prefix", settings.ForwardedPrefix)];
         _common = Route.To(new Target(null)) with
         {
             Source = new RouteSource("Ingress", ingress.Namespace, ingress.Name),
             Access = ReadAccess(),
-            RequiresHttps = IsOn("force-ssl-redirect"),
-            AppRoot = Read("app-root", path => path is ['/', _, ..] && IsLiteral(path), "be a path below /"),
+            PlainHttp = settings.PlainHttp,
+            HasTlsForAllHosts = (ingress.Spec?.Tls ?? []).Any(tls => tls.Hosts is null or []),
+            AppRoot = settings.AppRoot,
         };
-        var unknown = ingress.Annotations.Keys.Where(key => key.Contains("ingress.kubernetes.io/", StringComparison.Ordinal))
-            .Except(_known.Select(name => NginxAccess.Prefix + name)).Order(StringComparer.Ordinal).ToList();
-        if (unknown.Count > 0) Problems.Add(new(Reason, $"unsupported annotation: {string.Join(", ", unknown)}"));
+        var ignored = IngressAccessControl.Ignored(ingress);
+        if (ignored.Count > 0) Problems.Add(new(Reason, $"unsupported annotation: {string.Join(", ", ignored)}"));
     }
 
     /// <summary>Those of the annotations, and of the routes that have been made.</summary>
@@ -55,30 +44,27 @@ internal sealed class NginxRoutes
     /// <summary>The route for <c>app-root</c>, which applies even if no path of the Ingress covers <c>/</c>.</summary>
     public Route? RootRedirect => _common.AppRoot is null ? null : _common with { Match = new RequestMatch(TextMatch.ExactPath("/")) };
 
-    /// <summary>The route for all paths of the host.</summary>
-    public Route To(string host, IngressBackend? backend) => _common with
-    {
-        Targets = [TargetOf(backend)],
-        RequiresHttps = _common.RequiresHttps || (_redirectsTlsHosts && (_ingress.Spec?.Tls ?? [])
-            .SelectMany(tls => (tls.Hosts ?? []).DefaultIfEmpty("")).Any(name => HostPattern.Intersection(name, host) == host)),
-    };
+    /// <summary>The route for all paths.</summary>
+    public Route To(IngressBackend? backend) => _common with { Targets = [TargetOf(backend)] };
 
-    public Route To(string host, string? pathType, string path, IngressBackend? backend)
+    public Route To(string? pathType, string path, IngressBackend? backend)
     {
         var isExact = pathType == "Exact";
-        var expression = _usesRegex ? ExpressionOf(isExact ? "" : path) : null;
+        var rewrite = _settings.RewriteTarget;
+        var expression = _settings.UsesRegex ? ExpressionOf(isExact ? "" : path) : null;
         var match = isExact ? TextMatch.ExactPath(path)
             : expression is not null ? new TextMatch(MatchKind.Prefix, path.TrimEnd('/')) { Expression = expression }
             : _common.Access is not null ? RefusedPaths.MatchOf(pathType, path)
             : TextMatch.PathPrefix(path);
-        return To(host, backend) with
+        return To(backend) with
         {
             Match = new RequestMatch(match),
-            Rewrite = expression is null || _rewrite is null || _rewrite == path ? null : new PathRewrite(expression, _rewrite),
+            Rewrite = expression is null || rewrite is null || rewrite == path ? null : new PathRewrite(expression, rewrite),
         };
     }
 
-    private static bool IsLiteral(string text) => text.All(c => c is > ' ' and <= '~' and not '$');
+    private static RouteFilter[] SetHeader(string header, string? text) => text is null ? []
+        : [new() { Type = "RequestHeaderModifier", RequestHeaderModifier = new() { Set = [new() { Name = header, Value = text }] } }];
 
     /// <summary>Uses the engine of .NET, because NGINX's expressions have lookarounds and groups, which ours for Go's syntax lacks. The
     /// path is escaped as those of requests are.</summary>
@@ -103,10 +89,9 @@ internal sealed class NginxRoutes
         var (backend, problem) = reference?.Service is { } service
             ? _state.FindBackend(_ingress.Namespace, service.Name, service.Port?.Number, service.Port?.Name)
             : (null, new Problem("InvalidKind", "unsupported field: backend.resource"));
-        if (backend is not null && _protocol is not null)
-            backend = backend with { IsHttp2 = _protocol is "GRPC" or "GRPCS", IsTls = _protocol is "HTTPS" or "GRPCS" };
-        if (backend is { IsTls: true } && _ingress.Annotations.GetValueOrDefault(NginxAccess.Prefix + "proxy-ssl-verify") == "on")
-            (backend, problem) = (null, new(Reason, "proxy-ssl-verify: the gateway cannot verify the certificate of a backend"));
+        var protocol = _settings.BackendProtocol;
+        if (backend is not null && protocol is not null)
+            backend = backend with { IsHttp2 = protocol is "GRPC" or "GRPCS", IsTls = protocol is "HTTPS" or "GRPCS" };
         if (problem is not null) Problems.Add(problem);
         return new Target(backend) { ErrorStatus = StatusCodes.Status503ServiceUnavailable, Filters = _filters };
     }
@@ -114,10 +99,8 @@ internal sealed class NginxRoutes
     private AccessCheck? ReadAccess()
     {
         var rules = NginxAccess.Of(_ingress);
-        var isMap = OneOf("auth-secret-type", "auth-file", "auth-map") == "auth-map";
-        var check = new AccessCheck(rules, rules.Secret is null ? null : UsersOf(rules.Secret, isMap), Read("auth-realm") ?? "",
-            OneOf("satisfy", "all", "any") == "any");
-        return rules.Keys.Count == 0 ? null : check;
+        var users = rules.Secret is null ? null : UsersOf(rules.Secret, _settings.HasUserMap);
+        return rules.Keys.Count == 0 ? null : new AccessCheck(rules, users, _settings.Realm, _settings.EitherSuffices);
     }
 
     private UserList? UsersOf(string name, bool isMap)
@@ -134,32 +117,5 @@ internal sealed class NginxRoutes
         };
         if (error is not null) Problems.Add(new("InvalidAuthSecret", error));
         return users is { IsEmpty: false } ? users : null;
-    }
-
-    private RouteFilter[] SetHeader(string name, string header) => Read(name, IsLiteral, "be ASCII without spaces or variables") is { } text
-        ? [new() { Type = "RequestHeaderModifier", RequestHeaderModifier = new() { Set = [new() { Name = header, Value = text }] } }]
-        : [];
-
-    private bool IsOn(string name) => OneOf(name, "true", "false", "1", "0") is "true" or "1";
-
-    private string? OneOf(string name, params string[] values)
-    {
-        return Find(Read(name, text => Find(text) is not null, $"be one of {string.Join(", ", values)}"));
-
-        string? Find(string? text) => Array.Find(values, value => value.Equals(text, StringComparison.OrdinalIgnoreCase));
-    }
-
-    private string? Read(string name, Predicate<string> isValid, string requirement)
-    {
-        var value = Read(name);
-        if (value is null || isValid(value)) return value;
-        Problems.Add(new(Reason, $"annotation {NginxAccess.Prefix}{name} is ignored: it must {requirement}"));
-        return null;
-    }
-
-    private string? Read(string name)
-    {
-        _known.Add(name);
-        return _ingress.Annotations.GetValueOrDefault(NginxAccess.Prefix + name)?.Trim() is { Length: > 0 } value ? value : null;
     }
 }

@@ -56,6 +56,21 @@ internal sealed class RouteRules
         Query = [.. match.QueryParams.DistinctBy(q => q.Name).Select(q => (q.Name, ValueOf(q)))],
     };
 
+    /// <summary>Covers all that an unsupported match can mean: it leaves out the conditions that cannot be checked.</summary>
+    private static RequestMatch Widened(RouteMatch match)
+    {
+        var hasPath = RuleSupport.ProblemOf(new RouteMatch { Path = match.Path }) is null;
+        var supported = MatchOf(match with
+        {
+            Path = hasPath ? match.Path : null,
+            Headers = [.. match.Headers.Where(IsSupported)],
+            QueryParams = [.. match.QueryParams.Where(IsSupported)],
+        });
+        return hasPath ? supported : supported with { Path = RefusedPaths.MatchOf(null, match.Path?.Value?.TrimStart('^') ?? "") };
+
+        static bool IsSupported(ValueMatch value) => RuleSupport.ProblemOf(new RouteMatch { Headers = [value] }) is null;
+    }
+
     private static TextMatch ValueOf(ValueMatch match) => match.Type == "RegularExpression"
         ? new TextMatch(MatchKind.Pattern, match.Value ?? "", new ValuePattern(RuleSupport.Anchored(match)))
         : new TextMatch(MatchKind.Exact, match.Value ?? "");
@@ -69,6 +84,15 @@ internal sealed class RouteRules
         var source = new RouteSource("HTTPRoute", _route.Namespace, _route.Name);
         foreach (var match in rule.Matches.DefaultIfEmpty(new RouteMatch()).Where(m => RuleSupport.ProblemOf(m) is null))
             Routes.Add(new Route(MatchOf(match), isRefused ? [] : targets) { Timeout = timeout, IsRefusal = isRefused, Source = source });
+
+        // A filter may be a guard, so its requests must not reach a broader rule even if it is not known exactly which they are.
+        if (rule.Filters.Count == 0 && rule.BackendRefs.All(backend => backend.Filters.Count == 0))
+        {
+            return;
+        }
+
+        foreach (var match in rule.Matches.Where(m => RuleSupport.ProblemOf(m) is not null))
+            Routes.Add(new Route(Widened(match), []) { IsRefusal = true, Source = source });
     }
 
     private Target TargetOf(RouteRule rule, BackendRef reference)
@@ -83,8 +107,23 @@ internal sealed class RouteRules
         var ns = reference.Namespace ?? _route.Namespace;
         if (reference is not { Group: "", Kind: null or "Service" })
             return (null, new("InvalidKind", $"unsupported kind of backend: {reference.Group}/{reference.Kind}"));
-        return GatewayApi.MayRefer(_state.Demand.Grants, ("HTTPRoute", _route.Namespace), ("Service", ns, reference.Name))
-            ? _state.FindBackend(ns, reference.Name, reference.Port)
-            : (null, new("RefNotPermitted", $"no ReferenceGrant permits the reference to Service {ns}/{reference.Name}"));
+        if (!GatewayApi.MayRefer(_state.Demand.Grants, ("HTTPRoute", _route.Namespace), ("Service", ns, reference.Name)))
+            return (null, new("RefNotPermitted", $"no ReferenceGrant permits the reference to Service {ns}/{reference.Name}"));
+
+        var (backend, problem) = _state.FindBackend(ns, reference.Name, reference.Port);
+        var unsupported = backend is null ? null : WhyUnsupported(backend);
+        return unsupported is null ? (backend, problem) : (null, new("UnsupportedProtocol", unsupported));
+    }
+
+    /// <summary>Without these checks, requests could be sent unencrypted, or to a server whose identity was to be verified.</summary>
+    private string? WhyUnsupported(Backend backend)
+    {
+        var policy = _state.TlsPolicies.Where(p => p.AppliesTo(backend)).Min(p => p.Key);
+        if (policy is not null)
+        {
+            return $"Service {backend.Service} gets no requests, because the gateway does not support its BackendTLSPolicy {policy}";
+        }
+
+        return backend.UnknownProtocol is null ? null : $"Service {backend.Service}: unsupported appProtocol: {backend.UnknownProtocol}";
     }
 }

@@ -9,6 +9,9 @@ internal sealed class IngressRoutes
     public HostTable<Route> Rules { get; } = new(wildcardIsOneLabel: true);
 
     public HostTable<Route> Defaults { get; } = new(wildcardIsOneLabel: true);
+
+    /// <summary>The hosts for which an Ingress asks for TLS, even if its certificate is missing, with the key of that Ingress.</summary>
+    public HostTable<string> TlsHosts { get; } = new(wildcardIsOneLabel: true);
 }
 
 /// <summary>Everything that is served on one port. It is filled by one plan, and only read afterwards.</summary>
@@ -22,6 +25,9 @@ internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
 
     /// <summary>The port that clients connect to, if a Service maps it to another port of the pod.</summary>
     public int? PublicPort { get; init; }
+
+    /// <summary>For port 80, the port to which it redirects.</summary>
+    public PortRoutes? HttpsPort { get; init; }
 
     /// <summary>The routes of each listener, by the listener's host name.</summary>
     public HostTable<HostTable<Route>> Listeners { get; } = new();
@@ -39,10 +45,23 @@ internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
     public SslStreamCertificateContext? CertificateFor(string serverName)
     {
         var candidates = Certificates.Find(serverName).FirstOrDefault().Values;
-        return candidates is { Count: > 1 } && Uri.CheckHostName(serverName) == UriHostNameType.Dns
-            ? candidates.Find(c => c.TargetCertificate.MatchesHostname(serverName)) ?? candidates[0]
-            : candidates?[0];
+        return candidates is { Count: > 1 } ? candidates.Find(c => IsValidFor(c, serverName)) ?? candidates[0] : candidates?[0];
     }
+
+    /// <summary>Whether an Ingress asks for TLS for the host, or port 443 has a certificate for it.</summary>
+    public bool HasTls(string host)
+    {
+        if (ingresses?.TlsHosts.Find(host).Any() == true)
+        {
+            return true;
+        }
+
+        return IsValidFor(HttpsPort?.CertificateFor(host), host);
+    }
+
+    public static bool IsValidFor(SslStreamCertificateContext? certificate, string host) =>
+        Uri.CheckHostName(host) is UriHostNameType.Dns or UriHostNameType.IPv4
+        && certificate?.TargetCertificate.MatchesHostname(host) == true;
 
     /// <summary>Only the most specific listener for the host is asked. If both it and an Ingress have a route, the one with the more
     /// specific host wins, and the listener if they are equal. Default backends come last. A restricted route also wins over a shorter
@@ -70,11 +89,12 @@ internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
         return ofListener.Route ?? Find(ingresses?.Defaults, host, request, path).Route ?? NotFound;
     }
 
-    private static (Route? Route, int Specificity) Find(HostTable<Route>? table, string host, HttpRequest request, string path)
+    private (Route? Route, int Specificity) Find(HostTable<Route>? table, string host, HttpRequest request, string path)
     {
         foreach (var (pattern, routes) in table?.Find(host) ?? [])
         {
-            if (routes.Find(r => r.Match.Matches(request, path)) is { } route) return (route, HostPattern.Specificity(pattern));
+            var route = routes.Find(r => (r.OnlyTls ?? isTls) == isTls && r.Match.Matches(request, path));
+            if (route is not null) return (route, HostPattern.Specificity(pattern));
         }
 
         return (null, -1);

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.Addons.Gateway.Routing;
 
@@ -19,7 +20,13 @@ internal sealed record Route(RequestMatch Match, IReadOnlyList<Target> Targets)
     /// <summary>Whether its requests must not reach a broader route, however they are spelled.</summary>
     public bool IsRestricted => IsRefusal || Access is not null;
 
-    public bool RequiresHttps { get; init; }
+    public PlainHttpPolicy PlainHttp { get; init; }
+
+    /// <summary>Whether its Ingress asks for TLS without naming hosts. That does not affect the routes of other Ingresses.</summary>
+    public bool HasTlsForAllHosts { get; init; }
+
+    /// <summary>True if it matches only on a port with TLS, and false if only on one without.</summary>
+    public bool? OnlyTls { get; init; }
 
     /// <summary>Where requests for <c>/</c> are redirected.</summary>
     public string? AppRoot { get; init; }
@@ -67,6 +74,9 @@ internal sealed record Target(Backend? Backend)
 internal sealed record Backend(string Service, string PortName, bool IsHttp2)
 {
     public bool IsTls { get; init; }
+
+    /// <summary>The port's <c>appProtocol</c>, if the gateway does not know it.</summary>
+    public string? UnknownProtocol { get; init; }
 
     /// <summary>For a Service of the type ExternalName, as <c>host:port</c>.</summary>
     public string? ExternalAddress { get; init; }

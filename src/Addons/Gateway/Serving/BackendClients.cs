@@ -10,14 +10,18 @@ namespace MiniKube.Addons.Gateway.Serving;
 
 /// <summary>The connections to backends. A machine that has lost power does not close them, so the kernel ends those on which data or
 /// keep-alive probes stay unacknowledged. That limit also ends a connection whose backend has stopped reading. Requests that can fill its
-/// buffer therefore use other connections, with a longer limit.</summary>
+/// buffer therefore use other connections, with a longer limit. So do requests that have no other endpoint to go to.</summary>
 internal sealed class BackendClients : IDisposable
 {
     private const int MaxSmallBody = 16 * 1024;
     private const int MaxResponseHeaderKibibytes = 128;
     private const int TcpUserTimeout = 18; // TCP_USER_TIMEOUT of Linux
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>How often a connection that is not established yet gives way to another endpoint, if there is one.</summary>
+    private static readonly TimeSpan FailoverInterval = TimeSpan.FromSeconds(2);
+
+    /// <summary>For the name of an ExternalName, the connection and the TLS handshake together.</summary>
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>The address of an ExternalName can change.</summary>
     private static readonly TimeSpan MaxReuseTime = TimeSpan.FromMinutes(2);
@@ -27,6 +31,9 @@ internal sealed class BackendClients : IDisposable
     private readonly HttpMessageInvoker _streams;
 
     public BackendClients() => (_small, _streams) = (Create(silentSeconds: 5), Create(silentSeconds: 60));
+
+    /// <summary>Tells whether the request has another endpoint to go to, or its own has been removed.</summary>
+    public static HttpRequestOptionsKey<Func<bool>> CanFailOver { get; } = new(nameof(CanFailOver));
 
     /// <summary>Reads an HTTP/1.1 response from a stream that discards writes, and disposes the stream at the end of the body.</summary>
     public static async Task<HttpResponseMessage> ParseAsync(Stream response, HttpMethod method, CancellationToken cancellationToken)
@@ -40,11 +47,11 @@ internal sealed class BackendClients : IDisposable
 
     public static bool HasBody(HttpContext http) => http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody;
 
-    public HttpMessageInvoker For(HttpContext http) =>
-        (!HasBody(http) || http.Request.ContentLength <= MaxSmallBody) && http.Request.Headers.Upgrade.Count == 0
+    public HttpMessageInvoker For(HttpContext http, bool hasAlternative) =>
+        hasAlternative && (!HasBody(http) || http.Request.ContentLength <= MaxSmallBody) && http.Request.Headers.Upgrade.Count == 0
             && !HttpMethods.IsConnect(http.Request.Method) ? _small : _streams;
 
-    public Upload UploadFor(HttpContext http) => new(For(http), _upload);
+    public Upload UploadWith(HttpMessageInvoker client) => new(client, _upload);
 
     public void Dispose()
     {
@@ -88,10 +95,21 @@ internal sealed class BackendClients : IDisposable
         CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(ConnectTimeout);
+        context.InitialRequestMessage.Options.TryGetValue(CanFailOver, out var canFailOver);
         try
         {
-            var stream = (NetworkStream)await HttpConnections.ConnectAsync(context, limit.Token);
+            Task<Stream> connecting = HttpConnections.ConnectAsync(context, limit.Token).AsTask();
+            while (!connecting.IsCompleted)
+            {
+                await ((Task)connecting.WaitAsync(FailoverInterval, CancellationToken.None))
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (!connecting.IsCompleted && canFailOver?.Invoke() == true)
+                {
+                    await limit.CancelAsync();
+                }
+            }
+
+            var stream = (NetworkStream)await connecting;
             stream.Socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             stream.Socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, silentSeconds / 2);
             stream.Socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, silentSeconds / 5);

@@ -43,7 +43,9 @@ internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider tim
         for (var attempt = 0; attempt < MaxAttempts && Choose(endpoints.Of(backend), tried) is { } endpoint; attempt++)
         {
             exchange.Endpoint = endpoint;
-            var error = await SendAsync(yarp, exchange, backend, new MessageCopier(target), cancellationToken);
+            var isLastAttempt = attempt == MaxAttempts - 1;
+            var copier = new MessageCopier(target, () => !isLastAttempt && HasAlternative(backend, endpoint));
+            var error = await SendAsync(yarp, exchange, backend, copier, cancellationToken);
             if (error == ForwarderError.None || http.Response.HasStarted || http.RequestAborted.IsCancellationRequested) return;
             var cause = http.GetForwarderErrorFeature()?.Exception;
             var isUnreachable = (cause as HttpRequestException)?.HttpRequestError
@@ -86,6 +88,13 @@ internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider tim
         return candidates.Except(tried).Shuffle().MinBy(endpoint => AvoidedSince(endpoint) ?? long.MinValue);
     }
 
+    /// <summary>A slow endpoint is given up only for one that has not failed recently, or when it has left its Service.</summary>
+    private bool HasAlternative(Backend backend, string endpoint)
+    {
+        var all = endpoints.Of(backend);
+        return all.Any(other => other != endpoint && AvoidedSince(other) is null) || !all.Contains(endpoint);
+    }
+
     private long? AvoidedSince(string endpoint) =>
         _unreachableAt.TryGetValue(endpoint, out var since) && time.GetElapsedTime(since) < Avoidance ? since : null;
 
@@ -105,9 +114,10 @@ internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider tim
     {
         var (http, url) = (exchange.Http, (backend.IsTls ? "https://" : "http://") + exchange.Endpoint);
         var isHttp2 = backend.IsHttp2 || IsGrpc(http.Request);
-        await using var upload = !isHttp2 && BackendClients.HasBody(http) ? _clients.UploadFor(http) : null;
+        var pool = _clients.For(http, copier.CanFailOver);
+        await using var upload = !isHttp2 && BackendClients.HasBody(http) ? _clients.UploadWith(pool) : null;
         using var uploader = upload is null ? null : new HttpMessageInvoker(upload, disposeHandler: false);
-        using var client = ReasonPhraseFilter.Around(uploader ?? _clients.For(http));
+        using var client = ReasonPhraseFilter.Around(uploader ?? pool);
         var error = await yarp.SendAsync(http, url, client, isHttp2 ? Http2 : Http1, copier, cancellationToken);
 
         // A backend that has answered need not read the rest of the body.

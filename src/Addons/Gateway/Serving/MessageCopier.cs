@@ -9,10 +9,13 @@ namespace MiniKube.Addons.Gateway.Serving;
 /// <summary>Copies the headers of one request, including Host, and those of its response. It repairs what Kestrel would refuse to send.
 /// </summary>
 /// <param name="target">The path and query, which are sent exactly as they are given.</param>
-internal sealed partial class MessageCopier(string target) : HttpTransformer
+/// <param name="canFailOver">See <see cref="BackendClients.CanFailOver"/>.</param>
+internal sealed partial class MessageCopier(string target, Func<bool> canFailOver) : HttpTransformer
 {
     /// <summary>YARP drops this header, although it is meant for the backend.</summary>
     private const string InsecureRequests = "Upgrade-Insecure-Requests";
+
+    public bool CanFailOver => canFailOver();
 
     public bool HasResponse { get; private set; }
 
@@ -20,6 +23,7 @@ internal sealed partial class MessageCopier(string target) : HttpTransformer
         string destinationPrefix, CancellationToken cancellationToken)
     {
         await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
+        proxyRequest.Options.Set(BackendClients.CanFailOver, canFailOver);
         proxyRequest.RequestUri =
             new Uri(destinationPrefix + target, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
         if (httpContext.Request.Headers.TryGetValue(InsecureRequests, out var value))

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using MiniKube.Addons.Gateway.Routing;
+using MiniKube.Machinery.Api.Rules;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace MiniKube.Addons.Gateway.Serving;
@@ -26,6 +27,13 @@ internal sealed class RequestHandler(BackendForwarder forwarder, RequestRecorder
         var target = route.Choose(Random.Shared);
         (exchange.Source, exchange.Backend) = (route.Source, target.Backend);
         ChangeResponseHeaders(http.Response, target.Filters);
+        if (NeedsHttps(exchange, route, table, path))
+        {
+            http.Response.StatusCode = StatusCodes.Status308PermanentRedirect;
+            http.Response.Headers.Location = $"https://{exchange.Host}{path}{exchange.Query}";
+            return;
+        }
+
         if (RedirectOf(exchange, route, target, path) is { } redirect)
         {
             (http.Response.StatusCode, http.Response.Headers.Location) = redirect;
@@ -51,10 +59,29 @@ internal sealed class RequestHandler(BackendForwarder forwarder, RequestRecorder
             timeout?.Token ?? CancellationToken.None);
     }
 
+    /// <summary>Whatever the route's policy is, a password is neither asked for nor accepted without TLS if the host has TLS.</summary>
+    private static bool NeedsHttps(Exchange exchange, Route route, PortRoutes table, string path)
+    {
+        if (exchange.Origin.Scheme == "https")
+        {
+            return false;
+        }
+
+        var hasPassword = route.Access?.Rules.Secret is not null;
+        var isExempt = !hasPassword && UrlPath.HasPrefix(path, AcmeChallenges);
+        return route.PlainHttp switch
+        {
+            PlainHttpPolicy.NeverServe => true,
+            PlainHttpPolicy.Redirect => !isExempt,
+            PlainHttpPolicy.RedirectIfHostHasTls => !isExempt && HostHasTls(),
+            _ => hasPassword && HostHasTls(),
+        };
+
+        bool HostHasTls() => route.HasTlsForAllHosts || table.HasTls(exchange.Host);
+    }
+
     private static (int Status, string Location)? RedirectOf(Exchange exchange, Route route, Target target, string path)
     {
-        if (route.RequiresHttps && exchange.Origin.Scheme != "https" && !UrlPath.HasPrefix(path, AcmeChallenges))
-            return (StatusCodes.Status308PermanentRedirect, $"https://{exchange.Host}{path}{exchange.Query}");
         if (route.AppRoot is { } root && path == "/") return (StatusCodes.Status302Found, root + exchange.Query);
         if (route.Rewrite is { IsRedirect: true } rewrite) return (StatusCodes.Status302Found, rewrite.Apply(path, exchange.Query));
         if (target.Filters.FirstOrDefault(f => f.Type == "RequestRedirect")?.RequestRedirect is not { } redirect) return null;

@@ -28,6 +28,7 @@ internal sealed class ClusterWatcher : IAsyncDisposable
     private readonly InformerFactory _informers;
     private readonly DemandWatcher _demand;
     private readonly CustomInformer<HttpRoute> _routes;
+    private readonly CustomInformer<BackendTlsPolicy> _tlsPolicies;
     private readonly CertificateWatcher _certificates;
     private readonly ILister<Service> _services;
     private readonly ILister<Namespace> _namespaces;
@@ -41,6 +42,7 @@ internal sealed class ClusterWatcher : IAsyncDisposable
         (_time, _log, _queue, _informers) = (time, logs.CreateLogger("gateway"), new(time), new(client, logs, time));
         _demand = new DemandWatcher(client, _informers, Changed, time, _log);
         _routes = new CustomInformer<HttpRoute>(client, GatewayApi.HttpRoutes, Changed, time, _log);
+        _tlsPolicies = new CustomInformer<BackendTlsPolicy>(client, GatewayApi.BackendTlsPolicies, Changed, time, _log);
         _certificates = new CertificateWatcher(client, Changed, time, _log);
         _services = Follow(_informers.For<Service, Service>(Kept));
         _namespaces = Follow(_informers.For<Namespace, Namespace>(ns => new() { Metadata = ns.Identity with { Labels = ns.Labels } }));
@@ -64,6 +66,7 @@ internal sealed class ClusterWatcher : IAsyncDisposable
         .Add("informers", _informers.RunAsync)
         .Add("classes and gateways", _demand.RunAsync)
         .Add("routes", _routes.RunAsync)
+        .Add("backend TLS policies", _tlsPolicies.RunAsync)
         .Add("plans", async stop =>
         {
             await _informers.WaitForSyncAsync(stop);
@@ -77,7 +80,7 @@ internal sealed class ClusterWatcher : IAsyncDisposable
     private static Service Kept(Service service) => new()
     {
         Metadata = service.Key == OwnService ? service.Identity with { Annotations = service.Annotations }
-            : IngressAccessControl.Unenforced(service) is { Count: > 0 } keys
+            : service.Annotations.Keys.Where(IngressAccessControl.IsReadFromServices).ToList() is { Count: > 0 } keys
             ? service.Identity with { Annotations = keys.ToDictionary(key => key, key => service.Annotations[key]) }
             : service.Identity,
         Spec = new ServiceSpec { Type = service.Spec?.Type, Ports = service.Spec?.Ports, ExternalName = service.Spec?.ExternalName },
@@ -102,9 +105,12 @@ internal sealed class ClusterWatcher : IAsyncDisposable
 
     private async Task PlanAsync(Func<GatewayPlan, bool, CancellationToken, Task> apply, CancellationToken cancellationToken)
     {
-        if (!_routes.HasSynced || _demand.Read() is not { } demand) return;
+        if (!_routes.HasSynced || !_tlsPolicies.HasSynced || _demand.Read() is not { } demand) return;
         var (certificates, isComplete) = await _certificates.FollowAsync(demand.Secrets);
-        var state = new ClusterState(demand, _routes.Objects, _services, _namespaces, certificates, Addresses(), _time.GetUtcNow());
+        var state = new ClusterState(demand, _routes.Objects, _services, _namespaces, certificates, Addresses(), _time.GetUtcNow())
+        {
+            TlsPolicies = _tlsPolicies.Objects,
+        };
         await apply(GatewayPlan.For(state), isComplete, cancellationToken);
     }
 

@@ -12,25 +12,13 @@ namespace MiniKube.Addons.Gateway.Watching;
 /// <summary>Follows the ConfigMap with the settings. No manifest of ours has it, so starts and upgrades leave it alone.</summary>
 internal sealed class SettingsWatcher(KubeClient client, IEventRecorder events, TimeProvider time, ILogger log) : IReflectorSink<ConfigMap>
 {
-    private static readonly TimeSpan MaxFirstRead = TimeSpan.FromSeconds(5);
-
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile GatewaySettings _current = new();
 
     public GatewaySettings Current => _current;
 
-    /// <summary>Gives up after a while, because an older Role does not allow the read. The defaults apply until it succeeds.</summary>
-    public async Task WaitForFirstReadAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await _synced.Task.WaitAsync(MaxFirstRead, time, cancellationToken);
-        }
-        catch (TimeoutException)
-        {
-            _synced.TrySetResult();
-        }
-    }
+    /// <summary>Until then, source ranges would be compared with the address of a trusted proxy, not with that of its client.</summary>
+    public Task WaitForFirstReadAsync(CancellationToken cancellationToken) => _synced.Task.WaitAsync(cancellationToken);
 
     public Task RunAsync(CancellationToken cancellationToken) => new Reflector<ConfigMap>(client.Resource<ConfigMap>(ObjectReader.Default),
         new ReflectorScope(GatewayDemand.AddonNamespace, "metadata.name=" + GatewayDemand.AddonName), this, time, log)

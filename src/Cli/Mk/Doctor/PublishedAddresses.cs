@@ -83,6 +83,7 @@ internal static class PublishedAddresses
         var ours = IngressAccessControl.OfGateway(api.IngressClasses, api.Ingresses).Select(i => i.Key).ToHashSet();
         return from ingress in api.Ingresses
                from address in ingress.Status?.LoadBalancer?.Ingress ?? []
+               where address is not { Ip: null, Hostname: null } // an entry can have only errors
                from port in ingress.Spec?.Tls?.Count > 0 ? (int[])[80, 443] : [80]
                select new PublishedAddress($"the Ingress {ingress.Key}", address.Ip ?? address.Hostname ?? "", port)
                {

@@ -15,6 +15,9 @@ public static class GatewayApi
 
     public static ResourceType HttpRoutes { get; } = new() { Group = Group, Version = "v1", Kind = "HTTPRoute", Plural = "httproutes" };
 
+    public static ResourceType BackendTlsPolicies { get; } =
+        new() { Group = Group, Version = "v1", Kind = "BackendTLSPolicy", Plural = "backendtlspolicies" };
+
     /// <summary>Older releases of the definitions do not serve <c>v1</c> of this resource.</summary>
     public static ResourceType Grants { get; } =
         new() { Group = Group, Version = "v1beta1", Kind = "ReferenceGrant", Plural = "referencegrants" };

@@ -22,6 +22,8 @@ public abstract class GatewayWorld(Backends backends) : IClassFixture<Backends>,
 
     protected AccessLog AccessLog { get; } = new();
 
+    protected bool IsReady => _process!.IsReady;
+
     protected string Metrics => _process!.Metrics.Render();
 
     /// <summary>The subject of the certificate in the latest handshake.</summary>
@@ -66,17 +68,24 @@ public abstract class GatewayWorld(Backends backends) : IClassFixture<Backends>,
         await Api.DefineAsync(GatewayApi.Gateways);
         await Api.DefineAsync(GatewayApi.HttpRoutes);
         await Api.DefineAsync(GatewayApi.Grants);
+        await Api.DefineAsync(GatewayApi.BackendTlsPolicies);
         await Api.ApplyAsync(Manifests.GatewayClass);
     }
 
     /// <summary>Creates the objects, and then starts the add-on, which serves all of them once it is ready.</summary>
     protected async Task StartAsync(params string[] manifests)
     {
+        await LaunchAsync(manifests);
+        await EventuallyAsync(true, () => Task.FromResult(IsReady));
+    }
+
+    /// <summary>The same, without waiting until it is ready.</summary>
+    protected async Task LaunchAsync(params string[] manifests)
+    {
         foreach (var manifest in manifests) await Api.ApplyAsync(manifest);
         _client = Api.Client("mk-gateway");
         _process = new GatewayProcess(_client, _ => new IPEndPoint(IPAddress.Loopback, 0), AccessLog);
         _running = _process.RunAsync(_stop.Token);
-        await EventuallyAsync(true, () => Task.FromResult(_process.IsReady));
     }
 
     protected Task EventAsync(string text) =>

@@ -34,7 +34,7 @@ internal static class AddressChecks
         foreach (var (key, reason) in refused)
         {
             yield return new Finding(Severity.Error, $"the Ingress {key} is not served: {reason}",
-                "It would be open to everyone, so its requests get 403.", IngressAccessControl.Remedy);
+                "Without that rule, it could be open to everyone, or get the wrong requests.", IngressAccessControl.Remedy);
         }
 
         var waiting = ours.FindAll(i =>

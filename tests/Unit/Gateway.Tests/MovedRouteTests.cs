@@ -1,0 +1,67 @@
+using MiniKube.Addons.Gateway.Planning;
+using MiniKube.Gateway.Tests.World;
+using static MiniKube.Gateway.Tests.World.Manifests;
+
+namespace MiniKube.Gateway.Tests;
+
+/// <summary>An HTTPRoute that was written for another implementation is not more open here.</summary>
+public sealed class MovedRouteTests(Backends backends) : GatewayWorld(backends)
+{
+    private const string ToA = "backendRefs: [{name: a, port: 80}]";
+
+    [Fact]
+    public async Task A_backend_with_a_BackendTLSPolicy_gets_no_unencrypted_request()
+    {
+        await DefineGatewayApiAsync();
+        await StartAsync(GatewayWith(Http), Route("web", "- " + ToA, "a.test"), Policy("default/tls", "name: a"),
+            Route("other", "- backendRefs: [{name: b, port: 80}]", "b.test"), Policy("default/port", "name: b, sectionName: admin"),
+            Policy("team/foreign", "name: b"));
+        await AssertAnswersAsync("http://a.test/ => 500\nhttp://b.test/ => b /");
+        await EventAsync("BackendTLSPolicy default/tls");
+        await Api.UntilAsync(() => HasCondition("ResolvedRefs", "BackendTLSPolicy default/tls"), "the condition");
+
+        await Api.DeleteAsync("BackendTLSPolicy", "default", "tls");
+        await Api.ApplyAsync(Policy("default/port", "name: b, sectionName: web"));
+        await EventuallyAsync("500", () => AskAsync("http://b.test/"));
+        Assert.Equal("a /", await AskAsync("http://a.test/"));
+
+        static string Policy(string key, string target) => Object("BackendTLSPolicy", key,
+            $"targetRefs: [{{group: '', kind: Service, {target}}}]\nvalidation: {{hostname: inner.test, wellKnownCACertificates: System}}");
+    }
+
+    [Fact]
+    public async Task A_backend_with_an_unknown_protocol_gets_no_request()
+    {
+        await DefineGatewayApiAsync();
+        await StartAsync(GatewayWith(Http), Route("web", "- " + ToA), Service("a", [], appProtocol: "example.com/mtls"));
+        Assert.Equal("500", await AskAsync("http://shop.test/"));
+        await EventAsync("unsupported appProtocol: example.com/mtls");
+    }
+
+    [Fact]
+    public async Task A_guarded_rule_whose_match_is_not_supported_does_not_fall_through()
+    {
+        const string Guard = "filters: [{type: ExtensionRef, extensionRef: {kind: Middleware, name: login}}]";
+        await DefineGatewayApiAsync();
+        await StartAsync(GatewayWith(Http), Route("web", $$"""
+            - {{{ToA}}}
+            - {matches: [{path: {type: RegularExpression, value: '^/admin/(?!help).*'} }], {{Guard}}, {{ToA}} }
+            - {matches: [{path: {value: /api}, headers: [{type: Glob, name: a, value: '*'}]}], {{Guard}}, {{ToA}} }
+            """));
+        await AssertAnswersAsync("http://shop.test/ => a /\nhttp://shop.test/admin/users => 500\nhttp://shop.test/api a=b => 500");
+        await EventAsync("Dropped Rule: rules[1]");
+    }
+
+    [Fact]
+    public async Task A_refused_Gateway_gets_an_event()
+    {
+        await DefineGatewayApiAsync();
+        await StartAsync(GatewayWith(Http) + "\n  tls: {backend: {clientCertificateRef: {name: client}}}", Route("web", "- " + ToA));
+        Assert.Equal("404", await AskAsync("http://shop.test/"));
+        await EventAsync("unsupported field: tls");
+    }
+
+    private bool HasCondition(string type, string text) => All<HttpRoute>("httproutes")
+        .SelectMany(route => route.Status?.Parents ?? []).SelectMany(parent => parent.Conditions)
+        .Any(condition => condition.Type == type && condition.Message.Contains(text, StringComparison.Ordinal));
+}
