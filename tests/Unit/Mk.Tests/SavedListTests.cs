@@ -147,7 +147,8 @@ public sealed class SavedListTests
             Assert.Empty(result.Errors);
             var before = spec;
             spec = spec.Simulation is null
-                ? components.Apply(result, disable.Apply(result, networks.Apply(result, spec))).On(pool.Apply(result, spec.Machine!))
+                ? components.Apply(result, disable.Apply(result, networks.Apply(result, spec)), spec.Machine!.KubeReserved)
+                    .On(pool.Apply(result, spec.Machine!))
                 : spec with { Simulation = simulated.Apply(result, spec.Simulation) };
             output.GetStringBuilder().Clear();
             new DroppedSettings(result, new Progress(output, TimeProvider.System)).Report(before, spec);

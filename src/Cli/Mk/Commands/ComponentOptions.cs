@@ -32,9 +32,10 @@ internal sealed class ComponentOptions
         return values.Length == 0 ? saved : FlagMerge.Apply(saved, values, defaults);
     }
 
-    public ClusterSpec Apply(ParseResult result, ClusterSpec spec)
+    /// <param name="kubeReserved">The reservation that the kubelet has without the user's flags.</param>
+    public ClusterSpec Apply(ParseResult result, ClusterSpec spec, string? kubeReserved = null)
     {
-        string[] defaults = spec.Machine?.KubeReserved is { } reserved ? [$"--kube-reserved={reserved}"] : [];
+        string[] defaults = kubeReserved is null ? [] : [$"--kube-reserved={kubeReserved}"];
         foreach (var component in Component.All.Where(c => result.GetValue(Of(c.Kind))?.Length > 0))
             spec = component.WithFlags(spec, Merge(result, component.Kind, component.FlagsIn(spec), defaults));
 

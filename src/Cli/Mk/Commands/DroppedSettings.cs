@@ -4,7 +4,6 @@ using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Network;
-using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -20,11 +19,12 @@ internal sealed class DroppedSettings(ParseResult result, Progress progress)
     /// <summary>The flags of the components, which each machine has for itself.</summary>
     public void ReportFlags(ClusterSpec before, ClusterSpec after)
     {
-        foreach (var component in Component.All)
+        var earlier = ListsOf(before).Flags;
+        var later = ListsOf(after).Flags;
+        foreach (var component in Component.All.Where(c => earlier.ContainsKey(c.Kind)))
         {
-            var earlier = FlagMerge.Settings(FlagsOf(component, before));
-            var later = FlagMerge.Settings(FlagsOf(component, after));
-            Print(component.Option, Missing(earlier, later), FlagMerge.Removes);
+            var dropped = Missing(FlagMerge.Settings(earlier[component.Kind]), FlagMerge.Settings(later[component.Kind]));
+            Print(component.Option, dropped, FlagMerge.Removes);
         }
     }
 
@@ -33,32 +33,20 @@ internal sealed class DroppedSettings(ParseResult result, Progress progress)
     {
         Print("--disable", Missing(before.Disabled, after.Disabled), ListChange.IsRemoval);
         Print("--registry-mirror", Missing(before.RegistryMirrors, after.RegistryMirrors), ListChange.IsRemoval);
-        Print("--controllers", Missing(before.Simulation?.Controllers, after.Simulation?.Controllers), ListChange.IsRemoval);
-        Print("--gpus", Missing(GpusOf(before), GpusOf(after)), _ => false);
 
-        List<string> addresses = [.. AddressPools.Except(PoolOf(before), PoolOf(after))];
-        if (before.Machine?.LoadBalancersOnNodes == true && after.Machine?.LoadBalancersOnNodes == false)
+        var earlier = ListsOf(before);
+        var later = ListsOf(after);
+        Print("--controllers", Missing(earlier.Controllers, later.Controllers), ListChange.IsRemoval);
+        Print("--gpus", Missing(earlier.Gpus, later.Gpus), _ => false);
+
+        List<string> addresses = [.. AddressPools.Except(earlier.Pool, later.Pool)];
+        if (earlier.HasLoadBalancersOnNodes && !later.HasLoadBalancersOnNodes)
             addresses.Add("nodes");
 
         Print(AddressPools.Flag, addresses, ListChange.IsRemoval);
     }
 
-    private static IReadOnlyList<string> FlagsOf(Component component, ClusterSpec spec) => (spec.Simulation, component.Kind) switch
-    {
-        (null, _) => component.FlagsIn(spec),
-        (var simulation, ProcessKind.ApiServer) => simulation.ApiServerFlags,
-        (var simulation, ProcessKind.Scheduler) => simulation.SchedulerFlags,
-        (var simulation, ProcessKind.ControllerManager) => simulation.ControllerManagerFlags,
-        _ => [],
-    };
-
-    private static IReadOnlyList<string> PoolOf(ClusterSpec spec)
-    {
-        var simulated = spec.Simulation?.LoadBalancerPool;
-        return simulated is null ? spec.Machine?.LoadBalancerPool ?? [] : AddressPools.OfSimulation(simulated);
-    }
-
-    private static List<string> GpusOf(ClusterSpec spec) => ListChange.Split([spec.Simulation?.Gpus ?? ""]);
+    private static SavedLists ListsOf(ClusterSpec spec) => spec.Kind.Commands().ListsOf(spec);
 
     private static List<string> Missing(IEnumerable<string>? before, IEnumerable<string>? after) =>
         [.. (before ?? []).Except(after ?? [], StringComparer.Ordinal)];

@@ -18,6 +18,9 @@ internal interface IKindCommands
     /// <param name="saved">Null for a new cluster.</param>
     ClusterSpec WithDefaults(ClusterSpec spec, ClusterSpec? saved);
 
+    /// <summary>The lists in a spec of this kind, for <see cref="DroppedSettings"/>.</summary>
+    SavedLists ListsOf(ClusterSpec spec);
+
     /// <summary>The commands that <c>mk up</c> suggests.</summary>
     /// <param name="context">The context in the kubeconfig of the user; null if there is none.</param>
     string NextSteps(LocalCluster cluster, (string Name, bool IsCurrent)? context);

@@ -18,6 +18,9 @@ internal class LocalCommands : IKindCommands
 
     public virtual ClusterSpec WithDefaults(ClusterSpec spec, ClusterSpec? saved) => spec;
 
+    public virtual SavedLists ListsOf(ClusterSpec spec) =>
+        new(Machinery.Cluster.Layout.Component.All.ToDictionary(component => component.Kind, component => component.FlagsIn(spec)));
+
     public virtual string NextSteps(LocalCluster cluster, (string Name, bool IsCurrent)? context) =>
         UpHints.Text(cluster, context, program => Programs.Find(program) is not null);
 

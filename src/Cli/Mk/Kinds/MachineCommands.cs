@@ -1,3 +1,4 @@
+using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
@@ -13,6 +14,9 @@ internal sealed class MachineCommands : LocalCommands
     public override string HintPrefix => "";
 
     public override bool ConfirmsWipe => true;
+
+    public override SavedLists ListsOf(ClusterSpec spec) =>
+        base.ListsOf(spec) with { Pool = spec.Machine!.LoadBalancerPool, HasLoadBalancersOnNodes = spec.Machine.LoadBalancersOnNodes };
 
     public override async Task ForgetAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken)
     {

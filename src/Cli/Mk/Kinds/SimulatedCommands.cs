@@ -1,6 +1,9 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Simulated;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Cli.Mk.Kinds;
@@ -9,6 +12,23 @@ namespace MiniKube.Cli.Mk.Kinds;
 internal sealed class SimulatedCommands : LocalCommands
 {
     public override string HintPrefix => "";
+
+    public override SavedLists ListsOf(ClusterSpec spec)
+    {
+        var simulation = spec.Simulation!;
+        var flags = new Dictionary<ProcessKind, IReadOnlyList<string>>
+        {
+            [ProcessKind.ApiServer] = simulation.ApiServerFlags,
+            [ProcessKind.Scheduler] = simulation.SchedulerFlags,
+            [ProcessKind.ControllerManager] = simulation.ControllerManagerFlags,
+        };
+        return new SavedLists(flags)
+        {
+            Controllers = simulation.Controllers,
+            Gpus = ListChange.Split([simulation.Gpus ?? ""]),
+            Pool = simulation.LoadBalancerPool is null ? [] : AddressPools.OfSimulation(simulation.LoadBalancerPool),
+        };
+    }
 
     public override async Task<(string Text, bool IsHealthy)> ReadStatusAsync(LocalCluster cluster, TimeSpan sample, bool allNodes,
         TimeProvider time, CancellationToken cancellationToken)

@@ -91,7 +91,7 @@ internal sealed class MachineOptions
         var resolvConf = result.GetValue(_resolvConf) is { } file ? RequireNameServers(file) : machine.ResolvConf;
         if (result.GetValue(_console) is { } port and not 0 && port != spec.ConsolePort) RequireFree(port);
         var names = (result.GetValue(_names) ?? []).SelectMany(list => list.Split(',')).Select(name => name.ToLowerInvariant());
-        return _components.Apply(result, spec with { ConsolePort = result.GetValue(_console) ?? spec.ConsolePort })
+        return _components.Apply(result, spec with { ConsolePort = result.GetValue(_console) ?? spec.ConsolePort }, machine.KubeReserved)
             .On(machine with { ResolvConf = resolvConf, TlsSans = [.. machine.TlsSans.Union(names)] });
     }
 
