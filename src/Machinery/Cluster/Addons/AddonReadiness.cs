@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Status;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Addons;
 
@@ -119,10 +120,8 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
 
     private string LogOf(Pod pod)
     {
-        var folder = new DirectoryInfo(LogFolder(pod));
-        return folder.Exists && folder.EnumerateFiles("*.log", SearchOption.AllDirectories).MaxBy(log => log.LastWriteTimeUtc) is { } last
-            ? LogTail.Of(last.FullName, 8)
-            : $"see `mk logs -n {Namespace} {pod.Name}`";
+        var last = FolderListing.Files(LogFolder(pod), "*.log", SearchOption.AllDirectories).MaxBy(File.GetLastWriteTimeUtc);
+        return last is null ? $"see `mk logs -n {Namespace} {pod.Name}`" : LogTail.Of(last, 8);
     }
 
     private int NodeOf(Pod pod) => cluster.NodeNumber(pod.Spec!.NodeName!);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
@@ -76,9 +77,9 @@ internal sealed class StaticPodFinder(StaticPod pod, ClusterPaths paths, string 
     /// <returns>How often the container was restarted, which is the name of its log.</returns>
     private int LinkLog()
     {
-        var latest = new DirectoryInfo(paths.PodLogs(pod.Node))
-            .EnumerateDirectories($"{StaticPod.Namespace}_{pod.PodName}_*")
-            .SelectMany(logs => logs.EnumerateFiles("*.log", SearchOption.AllDirectories))
+        var latest = FolderListing.Folders(paths.PodLogs(pod.Node), $"{StaticPod.Namespace}_{pod.PodName}_*")
+            .SelectMany(logs => FolderListing.Files(logs, "*.log", SearchOption.AllDirectories))
+            .Select(log => new FileInfo(log))
             .MaxBy(log => log.LastWriteTimeUtc);
         if (latest is null) return 0;
         if (new FileInfo(logLink).LinkTarget != latest.FullName)

@@ -17,9 +17,16 @@ public static class FolderRemoval
     public static bool TryRemove(string path, CancellationToken cancellationToken)
     {
         if (!Directory.Exists(path)) return true;
-        using var parent = FolderCalls.OpenPath(Path.GetDirectoryName(path)!);
-        var name = Encoding.UTF8.GetBytes(Path.GetFileName(path));
-        return FolderCalls.Remove(parent, name) || TryRemoveFolder(parent, name, null, cancellationToken);
+        try
+        {
+            using var parent = FolderCalls.OpenPath(Path.GetDirectoryName(path)!);
+            var name = Encoding.UTF8.GetBytes(Path.GetFileName(path));
+            return FolderCalls.Remove(parent, name) || TryRemoveFolder(parent, name, null, cancellationToken);
+        }
+        catch (IOException) when (!Directory.Exists(path))
+        {
+            return true; // another program has removed it meanwhile
+        }
     }
 
     /// <param name="top">Where inner folders are moved. Null if this is the top folder.</param>

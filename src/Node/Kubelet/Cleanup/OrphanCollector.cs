@@ -34,8 +34,7 @@ public sealed class OrphanCollector(
         {
             if (Unwanted(uid)) cgroups.Remove(path);
         }
-        if (!Directory.Exists(paths.Logs)) return;
-        foreach (var folder in Directory.GetDirectories(paths.Logs))
+        foreach (var folder in FolderListing.Folders(paths.Logs))
         {
             if (Path.GetFileName(folder).Split('_') is [_, _, var uid] && Unwanted(uid)) FolderRemoval.Remove(folder);
         }

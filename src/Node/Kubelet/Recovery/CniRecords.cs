@@ -38,21 +38,20 @@ public sealed partial class CniRecords(string? configFile, ILogger log, string r
         {
             return File.Exists(file) ? JsonNode.Parse(File.ReadAllBytes(file)) as JsonObject : null;
         }
-        catch (JsonException)
+        catch (Exception e) when (e is JsonException or FileNotFoundException)
         {
             return null;
         }
     }
 
-    private static string[] FilesIn(string folder) => Directory.Exists(folder) ? Directory.GetFiles(folder) : [];
-
     private IEnumerable<string> ResultsOf(string sandboxId) =>
-        FilesIn(results).Where(file => Path.GetFileName(file).Contains($"-{sandboxId}-", StringComparison.Ordinal));
+        FolderListing.Files(results).Where(file => Path.GetFileName(file).Contains($"-{sandboxId}-", StringComparison.Ordinal));
 
     /// <summary>Without a <c>dataDir</c>, the plugin uses a folder that other runtimes may share.</summary>
     private static IEnumerable<string> Reservations(string? config) =>
         File.Exists(config) && AddressFolder().Match(File.ReadAllText(config)) is { Success: true, Groups: var found }
-            ? FilesIn($"{found["folder"]}/{found["network"]}").Where(file => IPAddress.TryParse(Path.GetFileName(file), out _))
+            ? FolderListing.Files($"{found["folder"]}/{found["network"]}")
+                .Where(file => IPAddress.TryParse(Path.GetFileName(file), out _))
             : [];
 
     [GeneratedRegex("""(?s)"name":\s*"(?<network>[^"]+)".*?"dataDir":\s*"(?<folder>[^"]+)""")]

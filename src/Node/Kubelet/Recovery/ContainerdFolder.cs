@@ -20,11 +20,10 @@ internal sealed record ContainerdFolder(string Snapshotter)
     public string BlobOf(string digest) => Path.Combine(Content, "blobs/sha256", Path.GetFileName(digest.Split(':')[^1]));
 
     /// <summary>The folders of the blobs that are being written.</summary>
-    public string[] Downloads() => Path.Combine(Content, "ingest") is var all && Directory.Exists(all) ? Directory.GetDirectories(all) : [];
+    public string[] Downloads() => FolderListing.Folders(Path.Combine(Content, "ingest"));
 
-    public IEnumerable<string> BlobDigests() => Path.Combine(Content, "blobs/sha256") is var all && Directory.Exists(all)
-        ? Directory.GetFiles(all).Select(file => "sha256:" + Path.GetFileName(file))
-        : [];
+    public IEnumerable<string> BlobDigests() =>
+        FolderListing.Files(Path.Combine(Content, "blobs/sha256")).Select(file => "sha256:" + Path.GetFileName(file));
 
     /// <summary>Deletes a damaged blob, because containerd would keep it in place of a new copy.</summary>
     /// <returns>Whether the blob is present and intact.</returns>
@@ -59,7 +58,7 @@ internal sealed record ContainerdFolder(string Snapshotter)
     /// <summary>No container may be running.</summary>
     public void RemoveReplaced()
     {
-        foreach (var folder in Directory.GetDirectories(Snapshots).SelectMany(s => Directory.GetDirectories(s, "fs.replaced-*")))
+        foreach (var folder in FolderListing.Folders(Snapshots).SelectMany(s => FolderListing.Folders(s, "fs.replaced-*")))
             FolderRemoval.Remove(folder);
     }
 

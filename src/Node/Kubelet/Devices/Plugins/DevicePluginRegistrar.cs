@@ -23,7 +23,7 @@ internal sealed class DevicePluginRegistrar(DeviceInventory inventory, KubeletPa
     /// <summary>Plugins notice that their sockets are gone, and register again.</summary>
     public void RemoveOldSockets()
     {
-        foreach (var file in Directory.GetFiles(paths.DevicePlugins))
+        foreach (var file in FolderListing.Files(paths.DevicePlugins))
         {
             try
             {

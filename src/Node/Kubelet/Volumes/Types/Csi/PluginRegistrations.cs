@@ -134,8 +134,7 @@ public sealed class PluginRegistrations(
     private Dictionary<string, DateTime> Sockets()
     {
         var sockets = new Dictionary<string, DateTime>(StringComparer.Ordinal);
-        var folder = new DirectoryInfo(paths.PluginRegistry);
-        foreach (var file in folder.Exists ? folder.EnumerateFiles() : [])
+        foreach (var file in FolderListing.Files(paths.PluginRegistry).Select(path => new FileInfo(path)))
         {
             if (file.Name.StartsWith('.')) continue;
             try
