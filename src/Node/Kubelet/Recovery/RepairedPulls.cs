@@ -10,6 +10,11 @@ public sealed class RepairedPulls(IImagePulls inner, ImageRepair repair) : IImag
 {
     private const int MaxAttempts = 5;
 
+    /// <summary>How containerd reports a name that it cannot resolve (before and since 2.1), an image for other processors, and a
+    /// download that has failed.</summary>
+    private static readonly string[] RegistryErrors =
+        ["failed to resolve reference", "failed to resolve image", "no match for platform", "httpReadSeeker"];
+
     public Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken) =>
         inner.IsRecordedAsync(image, cancellationToken);
 
@@ -49,14 +54,15 @@ public sealed class RepairedPulls(IImagePulls inner, ImageRepair repair) : IImag
             {
                 return await inner.PullAsync(pull, cancellationToken);
             }
-            catch (RuntimeException e) when (attempt < MaxAttempts && !IsRefusedByRegistry(e))
+            catch (RuntimeException e) when (attempt < MaxAttempts && !IsCausedByRegistry(e))
             {
                 if (!layers.RestoreFolderNamedIn(e.Message) && !await layers.Blobs.RemoveDamagedAsync(cancellationToken)) throw;
             }
         }
     }
 
-    /// <summary>Checking the blobs takes time, so a wrong name or password must not cause it.</summary>
-    private static bool IsRefusedByRegistry(RuntimeException error) =>
-        error.Message.Contains("failed to resolve reference", StringComparison.Ordinal);
+    /// <summary>Checking the blobs takes time, so a wrong name, a wrong password or a stalled download must not cause it.</summary>
+    internal static bool IsCausedByRegistry(RuntimeException error) =>
+        error.Code is "DeadlineExceeded" or "Cancelled"
+        || RegistryErrors.Any(text => error.Detail.Contains(text, StringComparison.Ordinal));
 }
