@@ -2,6 +2,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Controllers;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
 
@@ -35,6 +36,8 @@ public sealed record JobPlan
             return new JobPlan { Status = job.Status!, Release = [.. pods.Where(p => p.HasFinalizer(JobPods.TrackingFinalizer))] };
 
         // 1. Count the pods that have ended.
+        var storedStatus = job.Status;
+        var storedBackoff = backoff;
         job = job with { Status = WithRunningPods(job, pods, now) };
         var count = JobCount.Of(job, pods);
         backoff = backoff.With([.. count.NewSucceeded.Select(p => ends.Of(p, now))], [.. count.NewFailed.Select(p => ends.Of(p, now))]);
@@ -60,6 +63,9 @@ public sealed record JobPlan
             Backoff = backoff,
         };
         if (isManaged) plan = plan.WithSuspension(job.Spec?.Suspend == true, now);
+        // As in Kubernetes, an ignored failure is forgotten if the pod is replaced at once and the status stays the same.
+        if (Statuses.Same(storedStatus, plan.StatusAfterScaling()))
+            plan = plan with { Backoff = storedBackoff };
         DateTimeOffset?[] times = [scaling.RetryAt, JobVerdict.Deadline(job with { Status = plan.Status })];
         return plan with { CheckAgainAt = times.Min() };
     }
@@ -76,6 +82,12 @@ public sealed record JobPlan
             Ready = active.Count(p => p.IsReady),
             Terminating = pods.Count(p => p.IsBeingDeleted && !p.IsTerminal),
         };
+    }
+
+    private JobStatus StatusAfterScaling()
+    {
+        var active = (Status.Active ?? 0) + Create.Count - Delete.Count;
+        return Status with { Active = active == 0 ? null : active };
     }
 
     /// <summary>The active deadline starts again when a Job is resumed.</summary>

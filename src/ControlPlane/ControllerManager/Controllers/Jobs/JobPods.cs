@@ -53,10 +53,10 @@ public static class JobPods
     }
 
     /// <summary>
-    /// Whether the pod has the tracking finalizer. Pods of controllers in other API groups are excluded, because these may use it, too.
+    /// Whether the pod has the tracking finalizer. Pods of other controllers are excluded, because these may use it, too.
     /// </summary>
     public static bool HasTrackingFinalizer(Pod pod) =>
-        pod.HasFinalizer(TrackingFinalizer) && pod.ControllerRef is not { ApiVersion: not ("v1" or "apps/v1" or "batch/v1") };
+        pod.HasFinalizer(TrackingFinalizer) && pod.ControllerRef is null or { ApiVersion: "batch/v1", Kind: "Job" };
 
     private static PodSpec WithIndex(PodSpec spec, Job job, int index)
     {

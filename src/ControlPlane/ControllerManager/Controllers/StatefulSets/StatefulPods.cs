@@ -13,12 +13,11 @@ public static class StatefulPods
     public const string RevisionLabel = RevisionPlan.PodLabel;
     public const string NameLabel = "statefulset.kubernetes.io/pod-name";
 
-    /// <summary>The ordinal in the name of a pod, or null if the name does not belong to the set. No two names have the same ordinal:
-    /// <c>web-01</c> has none.</summary>
+    /// <summary>The ordinal in the name of a pod, or null if the name does not belong to the set. As in Kubernetes, <c>web-01</c>
+    /// has the ordinal 1.</summary>
     public static int? OrdinalOf(StatefulSet set, IKubeObject pod) =>
         pod.Name.StartsWith(set.Name + "-", StringComparison.Ordinal)
             && int.TryParse(pod.Name.AsSpan(set.Name.Length + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var ordinal)
-            && pod.Name == $"{set.Name}-{ordinal}"
             ? ordinal
             : null;
 
@@ -51,7 +50,7 @@ public static class StatefulPods
         var labels = new Dictionary<string, string>(pod.Labels, StringComparer.Ordinal)
         {
             [NameLabel] = pod.Name,
-            ["apps.kubernetes.io/pod-index"] = pod.Name[(set.Name.Length + 1)..],
+            ["apps.kubernetes.io/pod-index"] = $"{OrdinalOf(set, pod)}",
         };
         return pod with { Metadata = pod.Metadata! with { Labels = labels } };
     }
@@ -60,7 +59,7 @@ public static class StatefulPods
     public static Pod WithStorage(StatefulSet set, Pod pod)
     {
         var claims = ClaimTemplates(set)
-            .Select(t => new Volume { Name = t.Name, PersistentVolumeClaim = new() { ClaimName = ClaimName(t, pod.Name) } })
+            .Select(t => new Volume { Name = t.Name, PersistentVolumeClaim = new() { ClaimName = ClaimName(t, set, pod) } })
             .ToList();
         var others = (pod.Spec!.Volumes ?? []).Where(v => !claims.Exists(c => c.Name == v.Name));
         return pod with { Spec = pod.Spec with { Volumes = [.. claims, .. others] } };
@@ -68,7 +67,7 @@ public static class StatefulPods
 
     /// <summary>Whether the pod has a volume for each claim template.</summary>
     public static bool HasStorage(StatefulSet set, Pod pod) => ClaimTemplates(set).All(
-        t => pod.Spec?.Volumes?.Any(v => v.Name == t.Name && v.PersistentVolumeClaim?.ClaimName == ClaimName(t, pod.Name)) == true);
+        t => pod.Spec?.Volumes?.Any(v => v.Name == t.Name && v.PersistentVolumeClaim?.ClaimName == ClaimName(t, set, pod)) == true);
 
     /// <summary>The volume claims of a pod.</summary>
     public static IEnumerable<PersistentVolumeClaim> ClaimsFor(StatefulSet set, Pod pod) =>
@@ -78,7 +77,7 @@ public static class StatefulPods
             Kind = "PersistentVolumeClaim",
             Metadata = (template.Metadata ?? new ObjectMeta()) with
             {
-                Name = ClaimName(template, pod.Name),
+                Name = ClaimName(template, set, pod),
                 Namespace = set.Namespace,
                 Labels = (set.Spec?.Selector?.MatchLabels ?? template.Labels).UnionBy(template.Labels, l => l.Key).ToDictionary(),
             },
@@ -87,11 +86,14 @@ public static class StatefulPods
 
     /// <summary>Whether the claim's name matches a volume claim template of the set.</summary>
     public static bool MayUse(StatefulSet set, PersistentVolumeClaim claim) =>
-        (set.Spec?.VolumeClaimTemplates ?? []).Any(t => claim.Name.StartsWith(ClaimName(t, set.Name + "-"), StringComparison.Ordinal));
+        (set.Spec?.VolumeClaimTemplates ?? []).Any(t => claim.Name.StartsWith(ClaimPrefix(t, set), StringComparison.Ordinal));
 
     /// <summary>Of several templates with the same name, the last one counts.</summary>
     private static IEnumerable<PersistentVolumeClaim> ClaimTemplates(StatefulSet set) =>
         (set.Spec?.VolumeClaimTemplates ?? []).GroupBy(t => t.Name, (_, same) => same.Last(), StringComparer.Ordinal);
 
-    private static string ClaimName(PersistentVolumeClaim template, string pod) => $"{template.Name}-{pod}";
+    private static string ClaimName(PersistentVolumeClaim template, StatefulSet set, Pod pod) =>
+        $"{ClaimPrefix(template, set)}{OrdinalOf(set, pod)}";
+
+    private static string ClaimPrefix(PersistentVolumeClaim template, StatefulSet set) => $"{template.Name}-{set.Name}-";
 }

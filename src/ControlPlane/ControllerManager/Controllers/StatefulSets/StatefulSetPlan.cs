@@ -46,7 +46,7 @@ public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyL
         if (set.IsBeingDeleted) return plan;
         var isOrdered = IsOrdered(set);
         var byOrdinal = pods.Where(p => StatefulPods.OrdinalOf(set, p) is not null)
-            .ToDictionary(p => StatefulPods.OrdinalOf(set, p)!.Value);
+            .ToLookup(p => StatefulPods.OrdinalOf(set, p)!.Value);
 
         // 1. Create the missing pods, and delete those that have ended.
         var first = set.Spec?.Ordinals?.Start ?? 0;
@@ -55,7 +55,7 @@ public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyL
         var creations = 0;
         for (var ordinal = first; ordinal < end; ordinal++)
         {
-            var pod = byOrdinal.GetValueOrDefault(ordinal);
+            var pod = byOrdinal[ordinal].MinBy(p => p.Name.Length); // web-1 rather than web-01
             var action = ActionFor(set, pod, now);
             replicas.Add(new Replica(ordinal, pod, ordinal < firstUpdated ? current : update, action));
             if (isOrdered && action != ReplicaAction.Verify) return plan;
@@ -64,7 +64,7 @@ public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyL
 
         // 2. Scale down, from the highest ordinal.
         var condemned = byOrdinal.Where(p => !StatefulPods.IsWanted(set, p.Key)).OrderByDescending(p => p.Key)
-            .Select(p => p.Value).ToList();
+            .SelectMany(same => same).ToList();
         plan = plan with { Condemned = condemned };
         if (isOrdered && condemned.Count > 0) return plan with { ScaleDown = MayScaleDown(set, condemned, now) ? [condemned[0]] : [] };
         plan = plan with { ScaleDown = condemned.FindAll(p => !p.IsBeingDeleted) };

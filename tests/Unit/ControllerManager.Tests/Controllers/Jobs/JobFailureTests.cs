@@ -136,4 +136,23 @@ public sealed class JobFailureTests
         world.Settle();
         Assert.Equal((null, 1), (world.Job.Status!.Failed, world.Job.Status.Succeeded));
     }
+
+    [Theory]
+    [InlineData(true, 10)]
+    [InlineData(false, 20)]
+    public void AnIgnoredFailureLengthensTheNextBackoffUnlessThePodIsReplacedAtOnce(bool isReplacedAtOnce, int seconds)
+    {
+        var rule = new PodFailurePolicyRule { Action = "Ignore", OnPodConditions = [new() { Type = "DisruptionTarget", Status = "True" }] };
+        var world = new JobWorld(new JobSpec { Completions = 1, Parallelism = 1, PodFailurePolicy = new() { Rules = [rule] } });
+        world.Settle();
+        world.End("Failed", condition: "DisruptionTarget");
+        if (!isReplacedAtOnce) world.Settle();
+        world.Clock = world.Clock.AddSeconds(10);
+        world.Settle();
+
+        world.End("Failed");
+        world.Settle();
+
+        Assert.Equal(world.Clock.AddSeconds(seconds), world.Last.CheckAgainAt);
+    }
 }

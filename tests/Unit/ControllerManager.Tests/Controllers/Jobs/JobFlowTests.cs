@@ -145,6 +145,21 @@ public sealed class JobFlowTests
         Assert.Null(world.All<Pod>()[0].ControllerRef);
     }
 
+    [Fact]
+    public async Task The_pod_of_a_ReplicaSet_keeps_the_tracking_finalizer()
+    {
+        await using var world = new ControllerWorld(new() { Process = new() { Controllers = ["job-controller"] } });
+        var tracked = new ObjectMeta { Namespace = "default", Finalizers = [JobPods.TrackingFinalizer] };
+        var owner = new OwnerReference { ApiVersion = "apps/v1", Kind = "ReplicaSet", Name = "web", Uid = "web", Controller = true };
+
+        var owned = await world.CreateAsync(WholePod("a") with { Metadata = tracked with { Name = "a", OwnerReferences = [owner] } });
+        await world.CreateAsync(WholePod("orphan") with { Metadata = tracked with { Name = "orphan" } });
+
+        await world.UntilCachedAsync<Pod>(p => p.Name == "orphan" && !JobPods.HasTrackingFinalizer(p));
+        Assert.False(JobPods.HasTrackingFinalizer(owned));
+        Assert.Equal([JobPods.TrackingFinalizer], world.All<Pod>()[0].Metadata!.Finalizers);
+    }
+
     /// <summary>Its timers never fire. It records the first delay that one of them is changed to.</summary>
     private sealed class StoppedTime : TimeProvider
     {

@@ -73,8 +73,16 @@ public sealed class StatefulSetPlanTests
     }
 
     [Fact]
-    public void APodWithALeadingZeroIsNotAMember() =>
-        Assert.Equal("", Text(StatefulSetPlan.For(Set(2), [Member(0), Member(1), Pod("db-01")], "r1", "r1", Now)));
+    public void APodWithALeadingZeroCountsForItsOrdinal()
+    {
+        var padded = Member(1) with { Metadata = Member(1).Metadata! with { Name = "db-01" } };
+
+        Assert.Equal("", Text(StatefulSetPlan.For(Set(2), [Member(0), padded], "r1", "r1", Now)));
+        Assert.Equal("-db-01", Text(StatefulSetPlan.For(Set(1), [Member(0), padded], "r1", "r1", Now)));
+        Assert.Equal("db-1", StatefulSetPlan.For(Set(2), [Member(0), padded, Member(1)], "r1", "r1", Now).Replicas[1].Pod?.Name);
+        Assert.Equal(3, StatefulSetPlan.Status(Set(2), [Member(0), padded, Member(1)], "r1", "r1", Now).Replicas);
+        Assert.Equal("1", StatefulPods.WithIdentity(Set(2), padded).Labels["apps.kubernetes.io/pod-index"]);
+    }
 
     [Fact]
     public void UpdateGoesDownToThePartitionAndStopsAtAPodThatDoesNotServe()
