@@ -7,7 +7,7 @@ internal static class CriticalPreemption
     /// <returns>Empty if the pod fits, or would not fit even without all pods that it may preempt.</returns>
     public static IReadOnlyList<Pod> Victims(Pod pod, IReadOnlyCollection<Pod> others, IEnumerable<Shortage> shortages)
     {
-        var missing = shortages.ToDictionary(s => s.Name, s => (decimal)s.Requested + s.Used - s.Capacity);
+        var missing = Amounts(shortages);
         var candidates = others.Where(other => MayPreempt(pod, other)).ToList();
         if (Without(missing, candidates).Count > 0) return [];
 
@@ -18,6 +18,13 @@ internal static class CriticalPreemption
         var ofBestEffort = Closest(bestEffort, Without(missing, [.. ofBurstable, .. ofGuaranteed]));
         return [.. ofBestEffort, .. ofBurstable, .. ofGuaranteed];
     }
+
+    /// <summary>What the pod would still lack without all pods that it may preempt.</summary>
+    public static IReadOnlyDictionary<string, decimal> StillMissing(Pod pod, IEnumerable<Pod> others, IEnumerable<Shortage> shortages) =>
+        Without(Amounts(shortages), [.. others.Where(other => MayPreempt(pod, other))]);
+
+    private static Dictionary<string, decimal> Amounts(IEnumerable<Shortage> shortages) =>
+        shortages.ToDictionary(s => s.Name, s => (decimal)s.Requested + s.Used - s.Capacity);
 
     private static bool MayPreempt(Pod pod, Pod other) => !PodAdmission.IsCritical(other) || pod.Spec?.Priority > other.Spec?.Priority;
 

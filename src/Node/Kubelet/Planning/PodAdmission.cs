@@ -29,14 +29,18 @@ public static class PodAdmission
         if (Unsupported(pod) is { } unsupported) return unsupported;
         // A rejection is final, and any user can fill a node while one of its static pods is being replaced.
         if (StaticManifest.IsStatic(pod)) others = [.. others.Where(StaticManifest.IsStatic)];
-        if (Shortages(pod, others, allocatable, node).FirstOrDefault() is { } shortage)
-            return Rejected("OutOf" + shortage.Name, shortage.ToString());
+        var shortages = Shortages(pod, others, allocatable, node).ToList();
+        if (shortages.Count > 0 && !IsCritical(pod))
+            return OutOf(shortages[0]);
         if (node is not null && pod.Spec?.Selects(node) == false)
             return Rejected("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector");
         if (HostPort.AnyConflict(HostPort.Of(pod), others.SelectMany(HostPort.Of)))
             return Rejected("NodePorts", "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports");
         if (!StaticManifest.IsStatic(pod) && (pod.Spec?.Tolerations).FirstUntolerated(node?.Spec?.Taints, Taints.NoExecute) is not null)
             return Rejected("TaintToleration", "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate");
+        // For a critical pod, the other obstacles come first, because preemption could not remove them.
+        if (shortages.Count > 0)
+            return FailedPreemption(pod, others, shortages) ?? OutOf(shortages[0]);
         return !appArmor && NeedsAppArmor(pod.Spec)
             ? Rejected("AppArmor", "Cannot enforce AppArmor: AppArmor is not enabled on the host")
             : null;
@@ -105,6 +109,20 @@ public static class PodAdmission
         var isAdmitted = pressures is ["MemoryPressure"] && (QosClass.Of(pod) != QosClass.BestEffort
             || (pod.Spec?.Tolerations).FirstUntolerated(MemoryTaints, Taints.NoSchedule) is null);
         return isAdmitted ? null : Rejected(PodFailure.Evicted, $"The node had condition: [{string.Join(' ', pressures)}]. ");
+    }
+
+    private static PodFailure OutOf(Shortage shortage) => Rejected("OutOf" + shortage.Name, shortage.ToString());
+
+    /// <returns>Null if preemption can make room for the pod.</returns>
+    private static PodFailure? FailedPreemption(Pod pod, IReadOnlyCollection<Pod> others, IEnumerable<Shortage> shortages)
+    {
+        var missing = CriticalPreemption.StillMissing(pod, others, shortages);
+        if (missing.Count == 0)
+            return null;
+
+        var amounts = string.Concat(missing.Select(resource => $"(res: {resource.Key}, q: {resource.Value}), "));
+        return Rejected("UnexpectedAdmissionError", "Unexpected error while attempting to recover from admission failure: preemption: "
+            + $"error finding a set of pods to preempt: no set of running pods found to reclaim resources: [{amounts}]");
     }
 
     private static PodFailure Rejected(string reason, string message) => new(reason, "Pod was rejected: " + message);

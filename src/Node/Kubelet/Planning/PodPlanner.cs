@@ -29,7 +29,7 @@ public static partial class PodPlanner
     /// <summary>The containers, except sidecars, that the plan kills in order to start them again, in this sandbox or a new one.
     /// </summary>
     public static IEnumerable<ContainerRecord> Replaced(Pod pod, PodRuntimeState state, PodPlan plan) => plan.CreateSandbox
-        ? Interrupted(pod, state)
+        ? Interrupted(pod, state).Union(state.Containers.Where(r => r.IsRunning && plan.Start.Any(c => c.Name == r.Name)))
         : plan.Kill.Select(k => k.Container).Where(r => plan.Start.Any(c => c.Name == r.Name));
 
     /// <summary>The running containers, except sidecars, that must run again if their sandbox is stopped.</summary>
@@ -79,11 +79,17 @@ public static partial class PodPlanner
         var init = pod.Spec?.InitContainers ?? [];
         if (state.Containers.Count > 0 && (RunsOnce(pod) || IsFinished(pod, state)))
             return new PodPlan { KillPod = state.AnyRunning, IsFinal = true };
-        var start = containers.Where(c => ShouldStart(pod, c, AsEnded(pod, c, state.Latest(c.Name)))).ToArray();
+        var start = containers.Where(c => RunsInEachSandbox(pod, c) || ShouldStart(pod, c, AsEnded(pod, c, state.Latest(c.Name))))
+            .ToArray();
         if (start.Length == 0) return new PodPlan { KillPod = state.AnyRunning };
         var plan = new PodPlan { KillPod = state.Sandboxes.Count > 0, CreateSandbox = true, Attempt = attempt };
         return init.Count > 0 ? plan with { StartInit = [init[0]] } : plan with { Start = start };
     }
+
+    /// <summary>As in Kubernetes, a container's own policy Never holds only within a sandbox, unless the pod has that policy too, or has
+    /// init containers.</summary>
+    private static bool RunsInEachSandbox(Pod pod, Container container) =>
+        container.RestartPolicy == "Never" && pod.Spec is { RestartPolicy: not "Never", InitContainers: null or [] };
 
     // A container in an unknown state may still be running, and two instances would share its volumes and ports.
     private static IEnumerable<ContainerKill> KillsOfUnknown(PodPlan plan, PodRuntimeState state) =>

@@ -129,6 +129,23 @@ public sealed class PodPlannerTests
         Assert.Equal([again], PodPlanner.Plan(before, State(Running(again)) with { Sandboxes = dead }, Healthy).StartInit);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_container_with_its_own_policy_Never_runs_again_only_in_a_new_sandbox(bool hasFinished)
+    {
+        var once = Container("once") with { RestartPolicy = "Never" };
+        var pod = Pod(Main, once);
+        var state = State(Running(Main), hasFinished ? Exited(once, 0) : Running(once));
+        var dead = state with { Sandboxes = [new SandboxRecord { Id = "s-1" }] };
+
+        var plan = PodPlanner.Plan(pod, dead, Healthy);
+
+        Assert.Empty(PodPlanner.Plan(pod, state, Healthy).Start);
+        Assert.Equal([Main, once], plan.Start);
+        Assert.Equal(!hasFinished, PodPlanner.Replaced(pod, dead, plan).Any(record => record.Name == "once"));
+    }
+
     [Fact]
     public void A_dead_sandbox_of_a_pod_that_never_restarts_stays_dead()
     {
