@@ -25,6 +25,15 @@ internal sealed class CriNode : IAsyncDisposable
 
     public string Root => Path.Combine(Paths.Node(1), "containerd");
 
+    /// <summary>Paces the checks of each pull's progress.</summary>
+    public TimeProvider WatchdogTime { get; init; } = TimeProvider.System;
+
+    public CriRuntime Runtime { get; private set; } = null!;
+
+    public IImagePulls Pulls => _pulls!;
+
+    public ImageAccess Access => field ??= new(_folder["access"]);
+
     private ClusterPaths Paths => new(_folder.Path);
 
     /// <param name="environment">That of containerd.</param>
@@ -36,11 +45,12 @@ internal sealed class CriNode : IAsyncDisposable
         _containerd = await RunningContainerd.StartAsync(Paths, environment: environment);
         _channel?.Dispose(); // not earlier, because an interrupted pull still uses it
         _channel = CriRuntime.Connect(Paths.ContainerdSocket(1));
-        var runtime = new CriRuntime(_channel, TimeProvider.System);
-        await _containerd.WaitUntilAsync(() => RespondsAsync(runtime));
+        var watchdog = new PullWatchdog(_channel, new RuntimeProcess(Paths.ContainerdSocket(1)), WatchdogTime);
+        Runtime = new CriRuntime(_channel, TimeProvider.System) { Watchdog = watchdog };
+        await _containerd.WaitUntilAsync(() => RespondsAsync(Runtime));
         var repair = new ImageRepair(_channel, TimeProvider.System, NullLogger.Instance);
         await repair.StartAsync(isIdle: true, default);
-        _pulls = new RepairedPulls(new RuntimePulls(runtime, new ImageAccess(_folder["access"])), repair);
+        _pulls = new RepairedPulls(new RuntimePulls(Runtime, Access), repair);
     }
 
     public Task<Image> PullAsync(string name, AuthConfig? credentials = null) =>

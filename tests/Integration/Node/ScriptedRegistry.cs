@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Formats.Tar;
 using System.IO.Compression;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
@@ -17,20 +18,27 @@ internal sealed class ScriptedRegistry(WebApplication app) : IAsyncDisposable
 
     public ConcurrentDictionary<string, RequestDelegate> Routes { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The <c>Authorization</c> headers of all requests.</summary>
+    public ConcurrentBag<string> Authorizations { get; } = [];
+
     public string Address => new Uri(app.Urls.First()).Authority;
 
     /// <summary>Each registry gets a new address, because tests that share a node must not find each other's images.</summary>
-    public static async Task<ScriptedRegistry> StartAsync()
+    /// <param name="certificate">Null for plain HTTP.</param>
+    public static async Task<ScriptedRegistry> StartAsync(X509Certificate2? certificate = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(System.Net.IPAddress.Loopback, 0, listener =>
+        {
+            if (certificate is not null) listener.UseHttps(certificate);
+        }));
         var app = builder.Build();
         var registry = new ScriptedRegistry(app);
         app.Run(registry.RespondAsync);
         await app.StartAsync();
         if (UsedAddresses.TryAdd(registry.Address, true)) return registry;
         await registry.DisposeAsync();
-        return await StartAsync();
+        return await StartAsync(certificate);
     }
 
     /// <summary>Returns an archive that no other test has.</summary>
@@ -89,6 +97,7 @@ internal sealed class ScriptedRegistry(WebApplication app) : IAsyncDisposable
 
     private Task RespondAsync(HttpContext http)
     {
+        if (http.Request.Headers.Authorization.Count > 0) Authorizations.Add(http.Request.Headers.Authorization.ToString());
         if (http.Request.Path.StartsWithSegments("/v2/private", StringComparison.Ordinal) && http.Request.Headers.Authorization.Count == 0)
             (http.Response.StatusCode, http.Response.Headers.WWWAuthenticate) = (401, "Basic realm=\"test\"");
         else if (Routes.TryGetValue(http.Request.Path.Value!, out var route)) return route(http);

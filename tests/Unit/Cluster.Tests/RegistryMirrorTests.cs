@@ -33,6 +33,20 @@ public sealed class RegistryMirrorTests : IDisposable
             StringComparison.Ordinal);
 
     [Fact]
+    public void A_mirror_trusts_only_its_own_CA()
+    {
+        var ca = Path.Combine(Directory.CreateDirectory($"{_folder}/machine/a.example:5000").FullName, "ca.crt");
+        File.WriteAllText(ca, "");
+        RegistryMirror[] mirrors = [RegistryMirror.Parse("https://a.example:5000"), RegistryMirror.Parse("https://a.example")];
+
+        RegistryMirror.Write($"{_folder}/node", mirrors, $"{_folder}/machine");
+
+        var entries = File.ReadAllText($"{_folder}/node/docker.io/hosts.toml").Split("[host.");
+        Assert.EndsWith($"  ca = [\"{ca}\"]\n", entries[1], StringComparison.Ordinal);
+        Assert.DoesNotContain("ca = ", entries[2], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Only_our_own_files_are_replaced_and_removed()
     {
         var own = Path.Combine(Directory.CreateDirectory($"{_folder}/quay.io").FullName, "hosts.toml");

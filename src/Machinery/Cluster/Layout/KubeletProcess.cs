@@ -42,6 +42,7 @@ public static class KubeletProcess
                 $"--node-ip={string.Join(',', spec.NodeIps(n))}",
                 $"--container-runtime-endpoint=unix://{paths.ContainerdSocket(n)}",
                 .. verifiedPulls,
+                $"--registry-mirrors-dir={ContainerdProcess.RegistryFolder(n, paths)}",
                 "--repair-images=true",
                 $"--cni-conf-file={ContainerdProcess.CniConfigFile(n, paths)}",
                 $"--cni-bin-dir={folders.CniPrograms}",

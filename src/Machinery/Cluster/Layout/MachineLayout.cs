@@ -93,6 +93,7 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
     private ProcessSpec WithRuntime(ProcessSpec kubelet) => machine.RuntimeEndpoint is null ? kubelet : WithFlags(kubelet,
         ("--container-runtime-endpoint", machine.RuntimeEndpoint),
         ("--registry-config-dir", null),
+        ("--registry-mirrors-dir", null),
         ("--repair-images", null),
         ("--cni-conf-file", machine.HasPodNetwork ? ExternalCni.ConfigFile : null));
 

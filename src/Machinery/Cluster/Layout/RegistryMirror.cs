@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -10,6 +11,7 @@ internal sealed partial record RegistryMirror(string Registry, Uri Server)
 {
     private const string Header = "# Written by `mk up --registry-mirror`. Remove this line to keep your own changes.\n";
     private const string FileName = "hosts.toml";
+    private const string MachineCertificates = "/etc/containerd/certs.d";
 
     /// <param name="text"><c>URL</c> for Docker Hub, or <c>REGISTRY=URL</c>.</param>
     /// <exception cref="ClusterException">It is not valid.</exception>
@@ -21,7 +23,8 @@ internal sealed partial record RegistryMirror(string Registry, Uri Server)
             throw new ClusterException(
                 $"--registry-mirror must be URL or REGISTRY=URL, such as ghcr.io=https://mirror.example.com, not \"{text}\"");
         if (server.UserInfo.Length > 0)
-            throw new ClusterException("--registry-mirror must not contain a user or password; pods bring theirs in imagePullSecrets");
+            throw new ClusterException(
+                $"--registry-mirror must not contain a user or password; run `sudo docker login {server.Authority}` on each machine");
         if (server.IsLoopback || server.Host == IPAddress.Any.ToString())
             throw new ClusterException($"--registry-mirror {text}: on a node, {server.Host} is the node itself; "
                 + "use another address of this machine, such as the first one of --node-cidr");
@@ -30,10 +33,12 @@ internal sealed partial record RegistryMirror(string Registry, Uri Server)
 
     /// <summary>Writes containerd's file for each registry, and removes those that an earlier call has written for others. The user's
     /// own files stay.</summary>
-    public static void Write(string folder, IEnumerable<RegistryMirror> mirrors)
+    /// <param name="certificates">Has a folder for each host with a private CA, named like <c>mirror.example.com:5000</c>.</param>
+    public static void Write(string folder, IEnumerable<RegistryMirror> mirrors, string certificates = MachineCertificates)
     {
         var files = mirrors.Distinct().GroupBy(m => m.Registry)
-            .ToDictionary(g => Path.Combine(folder, g.Key, FileName), g => Header + string.Concat(g.Select(m => m.Entry)));
+            .ToDictionary(g => Path.Combine(folder, g.Key, FileName),
+                g => Header + string.Concat(g.Select(m => m.Entry + m.CaSetting(certificates))));
         var existing = Directory.Exists(folder) ? Directory.GetDirectories(folder) : [];
         foreach (var stale in existing.Select(f => Path.Combine(f, FileName)).Except(files.Keys).Where(IsOurs)) File.Delete(stale);
         // An empty file is what a power cut has left of ours.
@@ -58,6 +63,14 @@ internal sealed partial record RegistryMirror(string Registry, Uri Server)
           override_path = {(Server.AbsolutePath.Contains("/v2/", StringComparison.Ordinal) ? "true" : "false")}
 
         """;
+
+    /// <summary>containerd trusts these certificates for this mirror only, in addition to those of the system.</summary>
+    private string CaSetting(string certificates)
+    {
+        var files = FolderListing.Files(Path.Combine(certificates, Server.Authority), "*.crt");
+        var list = string.Join(", ", files.Order(StringComparer.Ordinal).Select(file => $"\"{JsonEncodedText.Encode(file)}\""));
+        return list.Length == 0 ? "" : $"  ca = [{list}]\n";
+    }
 
     private static bool IsUsers(string file) => File.Exists(file) && !IsOurs(file);
 

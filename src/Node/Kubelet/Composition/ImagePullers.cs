@@ -27,8 +27,26 @@ internal static class ImagePullers
         return new ImagePuller(parts.Runtime, objects, backOff, parts.Events, parts.Time, slots, access, pulls)
         {
             Keyrings = [files, Providers(parts, tokens)],
+            HostsOf = registry => HostsOf(registry, parts),
             MultiTenant = parts.Settings.MultiTenant,
         };
+    }
+
+    /// <summary>A file that cannot be read does not prevent the pull, because containerd may understand it.</summary>
+    private static IReadOnlyList<RegistryHost> HostsOf(string registry, KubeletParts parts)
+    {
+        if (parts.Settings.RegistryMirrorsDir is not { } folder)
+            return [];
+
+        try
+        {
+            return RegistryHost.For(registry, folder);
+        }
+        catch (Exception e) when (e is InvalidDataException or UriFormatException or IOException or UnauthorizedAccessException)
+        {
+            parts.Log.MirrorsUnknown(registry, e.Message);
+            return [];
+        }
     }
 
     private static IImagePulls Pulls(KubeletParts parts, ImageAccess access, ImageCollector unused, ImageRepair? repair)

@@ -18,6 +18,9 @@ namespace MiniKube.Node.Kubelet.Composition;
 /// <summary>What a kubelet stands on: the machine, the API server and the runtime. Made first, used by all its loops.</summary>
 public sealed class KubeletParts : IAsyncDisposable
 {
+    /// <summary>Longer than the API server's own limit for a request, so that the server decides when a slow write has failed.</summary>
+    private static readonly TimeSpan ApiTimeout = TimeSpan.FromSeconds(70);
+
     private readonly CgroupLimits _podLimits;
 
     public KubeletParts(KubeletSettings settings, ILoggerFactory logs, TimeProvider time)
@@ -29,15 +32,21 @@ public sealed class KubeletParts : IAsyncDisposable
         CgroupFiles = new PodCgroups { HugePages = Facts.HugePages };
         Paths = settings.ToPaths();
         Paths.CreateSharedFolders();
-        Client = KubeClient.FromConfig(NodeIdentity.Load(settings, time),
-            new KubeClientOptions { UserAgent = "kubelet/" + NodeBuilder.Version, TimeProvider = time, LoggerFactory = logs });
+        Client = KubeClient.FromConfig(NodeIdentity.Load(settings, time), new KubeClientOptions
+        {
+            UserAgent = "kubelet/" + NodeBuilder.Version,
+            Timeout = ApiTimeout,
+            TimeProvider = time,
+            LoggerFactory = logs,
+        });
         Informers = new InformerFactory(Client, logs, time);
         Recorder = new EventRecorder(Client, "kubelet", settings.NodeName, time, logs.CreateLogger<EventRecorder>());
         var (qps, burst) = (settings.Hardening.EventQps, settings.Hardening.EventBurst);
         Events = new LoggedEvents(qps > 0 ? new PacedEvents(Recorder, qps, burst, time) : Recorder, Log);
         Channel = CriRuntime.Connect(settings.RuntimeEndpoint);
         RuntimeMetrics = new RuntimeMetrics(Metrics, time);
-        Runtime = new CriRuntime(Channel, time, RuntimeMetrics);
+        var watchdog = new PullWatchdog(Channel, new RuntimeProcess(settings.RuntimeEndpoint), time);
+        Runtime = new CriRuntime(Channel, time, RuntimeMetrics) { Watchdog = watchdog };
         var pids = ReadPidLimits(settings);
         Pids = pids with { OnePod = settings.PodMaxPids ?? (settings.MultiTenant ? pids.OnePod : pids.OneNamespace) };
         IPodCgroups cgroups = settings.CgroupDriver == CgroupDriver.Systemd

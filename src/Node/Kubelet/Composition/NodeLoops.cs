@@ -97,10 +97,11 @@ internal sealed class NodeLoops(KubeletParts parts, PodParts pods)
     {
         var limits = new ServerLimits(new InputTurns()) { MultiTenant = Settings.MultiTenant };
         IRuntimeLookup runtime = new RuntimeLookup(parts.Runtime);
+        var logReader = new LogReader(new KeyedLocks(), parts.Time) { MultiTenant = parts.Settings.MultiTenant };
         var lookup = new ContainerLookup(pods.Manager, Settings.MultiTenant ? new LookupTurns(runtime) : runtime, limits);
         var endpoints = new KubeletEndpoints(
             pods.Manager, parts.Health, parts.Metrics,
-            new ContainerLogs(lookup, parts.Runtime, new LogReader(new KeyedLocks(), parts.Time), parts.Time),
+            new ContainerLogs(lookup, parts.Runtime, logReader, parts.Time),
             new Sessions(lookup, parts.Runtime, parts.Time, parts.Log), new PortForwarding(lookup),
             limits, Stats(), pods.Services.ProbeMetrics, Settings);
         var reviews = new AccessReviews(parts.Client, Settings.NodeName, parts.Time);

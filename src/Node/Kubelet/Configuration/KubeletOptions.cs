@@ -51,6 +51,10 @@ public sealed record KubeletOptions
         + "other's layers. It implies --repair-images.")]
     public string? RegistryConfigDir { get; init; }
 
+    [Flag("registry-mirrors-dir",
+        "containerd's certs.d directory. If set, each mirror in it gets the credentials that the node has for the mirror's host.")]
+    public string? RegistryMirrorsDir { get; init; }
+
     [Flag("repair-images",
         "Check images before their first use, and repair what a power cut has damaged. Requires containerd with overlayfs.")]
     public bool RepairImages { get; init; }

@@ -28,6 +28,9 @@ public sealed record KubeletSettings
     /// <summary>Null if the runtime pulls images.</summary>
     public string? RegistryConfigDir { get; init; }
 
+    /// <summary>containerd's <c>certs.d</c> directory; null if the runtime's mirrors are not known.</summary>
+    public string? RegistryMirrorsDir { get => RegistryConfigDir ?? field; init; }
+
     public bool RepairsImages { get => field || RegistryConfigDir is not null; init; }
 
     /// <summary>Whether the limits apply that ration the node between namespaces.</summary>
@@ -162,6 +165,7 @@ public sealed record KubeletSettings
             RootDir = root,
             RuntimeEndpoint = flags.RuntimeEndpoint ?? "unix:///run/containerd/containerd.sock",
             RegistryConfigDir = flags.RegistryConfigDir is "" ? null : flags.RegistryConfigDir,
+            RegistryMirrorsDir = flags.RegistryMirrorsDir is "" ? null : flags.RegistryMirrorsDir,
             RepairsImages = flags.RepairImages,
             MultiTenant = flags.MultiTenant,
             CredentialProviders = flags.CredentialProviders.Load(),

@@ -3,11 +3,8 @@ namespace MiniKube.Node.Kubelet.Images;
 /// <summary>One attempt to pull an image, with one set of credentials or none.</summary>
 public sealed record PullAttempt(Pod Pod, ImageName Name, Cri.AuthConfig? Credentials, Cri.PodSandboxConfig Sandbox)
 {
-    /// <summary>Where the credentials come from, unless that is a pull secret.</summary>
-    internal NodeCredential? Source { get; init; }
-
     /// <summary>What another pod must have to use the image without a pull; null if all pods may.</summary>
-    internal Cri.AuthConfig? Proof => Source is null ? Credentials : Source.Account;
+    internal Cri.AuthConfig? Proof { get; init; } = Credentials;
 }
 
 /// <summary>Pulls images to the node, and records in <see cref="ImageAccess"/> who may use them.</summary>

@@ -19,8 +19,8 @@ public sealed class ImageAccess(string folder)
     /// <summary>Where <see cref="RuntimePulls"/> saves the pulls in progress.</summary>
     public string PullFolder => Path.Combine(folder, "pulls");
 
-    /// <param name="credentials">What the pod has for this image. Only read if it matters: the pod may have to restart while the API server
-    /// is away.</param>
+    /// <param name="credentials">What the pod has for this image. Only read if it matters, because it may run a credential provider.
+    /// </param>
     public async Task<bool> AllowsAsync(Pod pod, ImageName name, string id, Func<Task<IReadOnlyList<Cri.AuthConfig>>> credentials)
     {
         if (Read(name, id) is not { } known || known.Contains(LineOf(pod))) return true;

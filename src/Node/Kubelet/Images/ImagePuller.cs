@@ -25,12 +25,15 @@ public sealed class ImagePuller(
     IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, IPullSlots? slots,
     ImageAccess access, IImagePulls pulls)
 {
-    private sealed record Failure(DateTimeOffset At, string Message);
+    private sealed record Failure(DateTimeOffset At, string Reason, string Message);
 
     private readonly ConcurrentDictionary<string, Failure> _failures = new(StringComparer.Ordinal);
 
     /// <summary>The node's own credentials, in the order in which they are tried.</summary>
     internal IReadOnlyList<INodeKeyring> Keyrings { get; init; } = [];
+
+    /// <summary>Returns the hosts that the runtime asks for the images of a registry, including its mirrors.</summary>
+    internal Func<string, IReadOnlyList<RegistryHost>> HostsOf { get; init; } = _ => [];
 
     /// <summary>Whether the pull secrets of a pod are limited.</summary>
     public bool MultiTenant { get; init; } = true;
@@ -43,9 +46,10 @@ public sealed class ImagePuller(
         using var step = TraceStep.Current?.Begin("pull", $"Pulls the image {text}.").OfContainer(container.Name);
         var name = ImageName.Parse(text) ?? throw Invalid(subject, text);
         var policy = container.ImagePullPolicy is { Length: > 0 } p ? p : name.IsLatest ? "Always" : "IfNotPresent";
+        var secrets = await SecretsAsync(pod, cancellationToken);
         var image = await FindAsync(subject, name, cancellationToken);
         if (image is not null && policy != "Always" && await pulls.IsRecordedAsync(image, cancellationToken)
-            && await access.AllowsAsync(pod, name, image.Id, () => ProofsAsync(pod, name, cancellationToken)))
+            && await access.AllowsAsync(pod, name, image.Id, () => ProofsAsync(pod, name, secrets, cancellationToken)))
         {
             events.Event(subject, "Normal", "Pulled",
                 $"Container image \"{text}\" already present on machine and can be accessed by the pod");
@@ -58,7 +62,7 @@ public sealed class ImagePuller(
             events.Event(subject, "Warning", "ErrImageNeverPull", missing);
             throw new StartException("ErrImageNeverPull", missing);
         }
-        return await PullAsync(pod, subject, text, name, sandbox, cancellationToken);
+        return await PullAsync(new PullAttempt(pod, name, null, sandbox), subject, text, secrets, cancellationToken);
     }
 
     private StartException Invalid(IKubeObject subject, string text)
@@ -86,35 +90,37 @@ public sealed class ImagePuller(
         }
     }
 
-    private async Task<PresentImage> PullAsync(Pod pod, IKubeObject subject, string text, ImageName name, Cri.PodSandboxConfig sandbox,
+    private async Task<PresentImage> PullAsync(PullAttempt pull, IKubeObject subject, string text, IReadOnlyList<Secret> secrets,
         CancellationToken cancellationToken)
     {
-        var key = $"{pod.Uid}/image/{text}";
+        var key = $"{pull.Pod.Uid}/image/{text}";
         if (_failures.TryGetValue(key, out var failure) && backOff.Remaining(key, failure.At) is var wait && wait > TimeSpan.Zero)
         {
             events.Event(subject, "Normal", "BackOff", $"Back-off pulling image \"{text}\"");
             TraceStep.Current?.Fail($"Back-off pulling image \"{text}\": {failure.Message}");
-            throw new StartException("ImagePullBackOff", $"Back-off pulling image \"{text}\": ErrImagePull: {failure.Message}", wait);
+            throw new StartException("ImagePullBackOff", $"Back-off pulling image \"{text}\": {failure.Reason}: {failure.Message}", wait);
         }
         events.Event(subject, "Normal", "Pulling", $"Pulling image \"{text}\"");
         var asked = time.GetTimestamp();
-        using var slot = slots is null ? null : await slots.EnterAsync(pod, cancellationToken);
+        using var slot = slots is null ? null : await slots.EnterAsync(pull.Pod, cancellationToken);
         try
         {
             var started = time.GetTimestamp();
-            var image = await PullWithCredentialsAsync(new PullAttempt(pod, name, null, sandbox), cancellationToken);
+            var image = await PullWithCredentialsAsync(pull, secrets, cancellationToken);
             events.Event(subject, "Normal", "Pulled",
                 $"Successfully pulled image \"{text}\" in {Seconds(started)} ({Seconds(asked)} including waiting). Image size: {image.Size} bytes.");
             Forget(key);
-            return Present(name, image);
+            return Present(pull.Name, image);
         }
         catch (RuntimeException e)
         {
-            failure = new Failure(time.GetUtcNow(), e.Code == "Unknown" ? e.Detail : e.Message);
-            events.Event(subject, "Warning", "Failed", $"Failed to pull image \"{text}\": {failure.Message}");
+            var error = e.Code == "Unknown" ? e.Detail : e.Message;
+            events.Event(subject, "Warning", "Failed", $"Failed to pull image \"{text}\": {error}");
+            var (reason, message) = PullErrors.Explain(text, error);
+            failure = new Failure(time.GetUtcNow(), reason, message);
             _failures[key] = failure;
             backOff.Next(key, failure.At);
-            throw new StartException("ErrImagePull", failure.Message, backOff.Remaining(key, failure.At));
+            throw new StartException(reason, message, backOff.Remaining(key, failure.At));
         }
     }
 
@@ -135,11 +141,16 @@ public sealed class ImagePuller(
         backOff.Forget(key);
     }
 
-    private async Task<IReadOnlyList<Cri.AuthConfig>> ProofsAsync(Pod pod, ImageName name, CancellationToken cancellationToken) =>
-    [
-        .. PullSecrets.For(name, await SecretsAsync(pod, cancellationToken)),
-        .. (await NodeCredentialsAsync(pod, name, cancellationToken)).Select(c => c.Account).OfType<Cri.AuthConfig>(),
-    ];
+    private async Task<IReadOnlyList<Cri.AuthConfig>> ProofsAsync(Pod pod, ImageName name, IReadOnlyList<Secret> secrets,
+        CancellationToken cancellationToken)
+    {
+        var mirrors = await MirrorLoginsAsync(pod, name, cancellationToken);
+        var ofNode = mirrors.Logins.Concat(await NodeCredentialsAsync(pod, name, cancellationToken));
+        return [.. PullSecrets.For(name, secrets), .. ofNode.Select(c => c.Account).OfType<Cri.AuthConfig>()];
+    }
+
+    private Task<MirrorLogins> MirrorLoginsAsync(Pod pod, ImageName name, CancellationToken cancellationToken) =>
+        MirrorLogins.FindAsync(name, HostsOf(name.Registry), atMirror => NodeCredentialsAsync(pod, atMirror, cancellationToken));
 
     private async Task<List<NodeCredential>> NodeCredentialsAsync(Pod pod, ImageName name, CancellationToken cancellationToken)
     {
@@ -148,21 +159,30 @@ public sealed class ImagePuller(
         return found;
     }
 
-    /// <summary>Tries the pod's pull secrets, and then the node's credentials. Unlike Kubernetes, it then tries without credentials if the
-    /// pod has none, so that an expired <c>docker login</c> of root does not block public images.</summary>
-    private async Task<Cri.Image> PullWithCredentialsAsync(PullAttempt pull, CancellationToken cancellationToken)
+    /// <summary>Tries the node's logins for mirrors, the pod's pull secrets, and then the node's credentials. Unlike Kubernetes, it then
+    /// tries without credentials if the pod has none, so that an expired <c>docker login</c> of root does not block public images.
+    /// </summary>
+    private async Task<Cri.Image> PullWithCredentialsAsync(PullAttempt pull, IReadOnlyList<Secret> secrets,
+        CancellationToken cancellationToken)
     {
         RuntimeException? failure = null;
-        var secrets = PullSecrets.For(pull.Name, await SecretsAsync(pull.Pod, cancellationToken));
-        foreach (var credentials in secrets)
+        var mirrors = await MirrorLoginsAsync(pull.Pod, pull.Name, cancellationToken);
+        foreach (var login in mirrors.Logins)
         {
-            if (await TryAsync(pull with { Credentials = credentials }) is { } image) return image;
+            if (await TryAsync(pull with { Credentials = login.Auth, Proof = login.Account }) is { } image) return image;
         }
-        foreach (var source in await NodeCredentialsAsync(pull.Pod, pull.Name, cancellationToken))
+        var ofPod = PullSecrets.For(pull.Name, secrets);
+        foreach (var credentials in ofPod)
         {
-            if (await TryAsync(pull with { Credentials = source.Auth, Source = source }) is { } image) return image;
+            if (await TryAsync(pull with { Credentials = mirrors.ForRegistry(credentials), Proof = credentials }) is { } image)
+                return image;
         }
-        return (secrets.Count == 0 ? await TryAsync(pull) : null) ?? throw failure!;
+        foreach (var login in await NodeCredentialsAsync(pull.Pod, pull.Name, cancellationToken))
+        {
+            if (await TryAsync(pull with { Credentials = mirrors.ForRegistry(login.Auth), Proof = login.Account }) is { } image)
+                return image;
+        }
+        return (ofPod.Count == 0 ? await TryAsync(pull) : null) ?? throw failure!;
 
         async Task<Cri.Image?> TryAsync(PullAttempt attempt)
         {
@@ -198,7 +218,7 @@ public sealed class ImagePuller(
             }
             catch (ObjectUnavailableException)
             {
-                // The pull may still succeed without it, and its failure says why.
+                missing.Add(reference.Name!);
             }
         }
         if (missing.Count > 0)

@@ -10,6 +10,9 @@ public sealed class NodeLease(KubeClient client, string nodeName, Func<KubeNode?
     public const string Namespace = "kube-node-lease";
     private static readonly TimeSpan Renewal = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+
+    /// <summary>Leaves time for another attempt before the node counts as unreachable.</summary>
+    private static readonly TimeSpan RenewalTimeout = TimeSpan.FromSeconds(30);
     private Lease? _held;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -23,12 +26,14 @@ public sealed class NodeLease(KubeClient client, string nodeName, Func<KubeNode?
 
     private async Task<bool> RenewAsync(CancellationToken cancellationToken)
     {
+        using var timeout = new CancellationTokenSource(RenewalTimeout, time);
+        using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
             var leases = client.Resource<Lease>();
             _held = _held is null
-                ? await TakeAsync(leases, cancellationToken)
-                : await leases.UpdateAsync(Renewed(_held), cancellationToken);
+                ? await TakeAsync(leases, attempt.Token)
+                : await leases.UpdateAsync(Renewed(_held), attempt.Token);
             return true;
         }
         catch (StatusException e) when (e.IsConflict || e.IsNotFound)

@@ -4,6 +4,8 @@ namespace MiniKube.Node.Kubelet.Runtime;
 
 public sealed partial class CriRuntime
 {
+    internal PullWatchdog? Watchdog { get; init; }
+
     public async Task<Cri.Image?> ImageStatusAsync(string image, CancellationToken cancellationToken)
     {
         var request = new Cri.ImageStatusRequest { Image = new Cri.ImageSpec { Image = image } };
@@ -14,6 +16,9 @@ public sealed partial class CriRuntime
         CancellationToken cancellationToken)
     {
         var request = new Cri.PullImageRequest { Image = new Cri.ImageSpec { Image = image }, Auth = auth, SandboxConfig = sandbox };
+        if (Watchdog is not null && PullWatchdog.IsNeededFor(await VersionAsync(cancellationToken)))
+            return (await Watchdog.RunAsync(watched => _images.PullImageAsync(request, watched), cancellationToken)).ImageRef;
+
         var options = new CallOptions(cancellationToken: cancellationToken);
         return (await Call(_images.PullImageAsync(request, options), cancellationToken)).ImageRef;
     }

@@ -12,8 +12,7 @@ public sealed partial class CriRuntime
         request.Cmd.AddRange(command);
         try
         {
-            return await Call(_runtime.ExecSyncAsync(request, Options(cancellationToken, timeout + TimeSpan.FromSeconds(10))),
-                cancellationToken);
+            return await Call(_runtime.ExecSyncAsync(request, Options(cancellationToken, timeout + CallTimeout)), cancellationToken);
         }
         catch (RuntimeException e) when (e.Code == "DeadlineExceeded")
         {

@@ -43,10 +43,13 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time, p
         }, Options(cancellationToken)),
             cancellationToken);
 
+    /// <summary>Once the call has begun, it is not cancelled, because containerd may then leave the sandbox's shim running.</summary>
     public async Task<string> RunPodSandboxAsync(Cri.PodSandboxConfig config, string runtimeHandler, CancellationToken cancellationToken)
     {
         var request = new Cri.RunPodSandboxRequest { Config = config, RuntimeHandler = runtimeHandler };
-        return (await StartAsync(t => _runtime.RunPodSandboxAsync(request, Options(t, CallTimeout * 2)), cancellationToken)).PodSandboxId;
+        cancellationToken.ThrowIfCancellationRequested();
+        var call = _runtime.RunPodSandboxAsync(request, Options(CancellationToken.None, CallTimeout * 2));
+        return (await Call(call, CancellationToken.None)).PodSandboxId;
     }
 
     public Task StopPodSandboxAsync(string id, CancellationToken cancellationToken) =>
@@ -179,8 +182,8 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time, p
         catch (RuntimeException e) when (e.IsNotFound) { return null; }
     }
 
-    /// <summary>A start that is cancelled gets some time to finish. If it is interrupted, containerd may leave its shim running, or
-    /// report that the container has failed.</summary>
+    /// <summary>A start that is cancelled gets some time to finish. If it is interrupted, containerd may report that the container
+    /// has failed.</summary>
     private async Task<T> StartAsync<T>(Func<CancellationToken, AsyncUnaryCall<T>> start, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();

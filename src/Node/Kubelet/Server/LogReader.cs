@@ -21,6 +21,9 @@ public sealed class LogReader(KeyedLocks turns, TimeProvider time)
     private const int BufferSize = 32 * 1024;
     private const int MaxLine = 256 * 1024;
 
+    /// <summary>If false, a client can take any time to read a file that has been removed, as in Kubernetes.</summary>
+    public bool MultiTenant { get; init; } = true;
+
     /// <param name="path">The log file of the container's current run.</param>
     /// <param name="running">Whether the container still runs; asked at the end of the file.</param>
     /// <exception cref="IOException">The file cannot be read.</exception>
@@ -33,7 +36,7 @@ public sealed class LogReader(KeyedLocks turns, TimeProvider time)
         {
             await using var file = ContainerFile.OpenRead(path);
             using var done = new CancellationTokenSource();
-            var closing = CloseWhenRemovedAsync(file, done.Token);
+            var closing = MultiTenant ? CloseWhenRemovedAsync(file, done.Token) : Task.CompletedTask;
             try
             {
                 if (tail is { } lines) file.Position = await FindTailAsync(ns, file, lines, cancellationToken);

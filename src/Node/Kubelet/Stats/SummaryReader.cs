@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Eviction;
@@ -21,8 +20,6 @@ public sealed record SummarySources(
 /// <param name="volumes">Lists the volumes of all pods.</param>
 public sealed partial class SummaryReader(SummarySources parts, Func<IReadOnlyList<Pod>> pods, Func<IReadOnlyList<VolumeRecord>> volumes)
 {
-    private const int SocketLevel = 1, PeerCredentials = 17; // SOL_SOCKET, SO_PEERCRED
-
     private readonly KernelCounters _kernel = parts.Kernel;
     private readonly CpuRates _rates = new(parts.Time);
     private readonly KeyedLocks _turns = new();
@@ -35,7 +32,7 @@ public sealed partial class SummaryReader(SummarySources parts, Func<IReadOnlyLi
     {
         using var turn = await _turns.EnterAsync("", cancellationToken);
         var running = await ListRunningAsync(cancellationToken);
-        var runtime = await RuntimeProcessAsync(cancellationToken);
+        var runtime = await new RuntimeProcess(parts.Settings.RuntimeEndpoint).IdAsync(cancellationToken);
         _rates.BeginRound();
         var node = NodeStats(runtime);
         var list = running.ConvertAll(PodStats);
@@ -105,21 +102,4 @@ public sealed partial class SummaryReader(SummarySources parts, Func<IReadOnlyLi
     };
 
     private static long? Left(long? limit, long used) => limit is { } most ? Math.Max(0, most - used) : null;
-
-    /// <returns>The ID of the process behind the runtime's socket; 0 if it is unknown, or in another PID namespace.</returns>
-    private async Task<int> RuntimeProcessAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(parts.Settings.RuntimeEndpoint.Split("://", 2)[^1]), cancellationToken);
-            var credentials = new byte[12];
-            socket.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
-            return BitConverter.ToInt32(credentials);
-        }
-        catch (SocketException)
-        {
-            return 0;
-        }
-    }
 }

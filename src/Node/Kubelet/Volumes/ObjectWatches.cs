@@ -50,7 +50,10 @@ public sealed partial class ObjectWatches<T>(
         var (entry, needsRead) = Join(pod, name);
         try
         {
-            if (needsRead && serverSeen()) await entry.Reading.WaitAsync(cancellationToken);
+            // A slow read continues in the background, and a later attempt of the pod finds its result.
+            if (needsRead && serverSeen())
+                await entry.Reading.WaitAsync(ReadTimeout, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
             if (entry is { IsWatched: false, Reading.IsCompleted: true, Synced.IsCompleted: false }) throw Unreadable(entry);
             await entry.Synced.WaitAsync(serverSeen() ? ReadTimeout : ReadTimeoutWithoutServer, time, cancellationToken);
         }
@@ -174,12 +177,11 @@ public sealed partial class ObjectWatches<T>(
 
     private async Task ReadAsync(Entry entry)
     {
-        using var timeout = new CancellationTokenSource(ReadTimeout, time);
         try
         {
-            using var turn = await _readTurns.EnterAsync(entry.Namespace, timeout.Token);
+            using var turn = await _readTurns.EnterAsync(entry.Namespace, _stop.Token);
             var options = new ListOptions { FieldSelector = $"metadata.name={entry.Name}" };
-            var list = await client.Resource<T>().ListAsync(entry.Namespace, options, timeout.Token);
+            var list = await client.Resource<T>().ListAsync(entry.Namespace, options, _stop.Token);
             entry.Replace(list.Items, [.. list.Unreadable.Select(u => u.Key)]);
         }
         catch (Exception e)

@@ -59,6 +59,30 @@ public sealed class CriRuntimeTests
         Assert.Equal("good", Assert.Single(stats).Attributes.Id);
     }
 
+    [Fact]
+    public async Task A_sandbox_that_starts_slowly_is_not_interrupted_when_its_pod_is_deleted()
+    {
+        var time = new TestTime { Now = DateTimeOffset.UtcNow };
+        using var deletion = new CancellationTokenSource();
+        using var runtime = new SlowRuntime(async () =>
+        {
+            await deletion.CancelAsync();
+            time.Advance(60);
+        });
+        using var channel = GrpcChannel.ForAddress("http://runtime", new GrpcChannelOptions { HttpHandler = runtime });
+        Assert.Equal("s", await new CriRuntime(channel, time).RunPodSandboxAsync(new(), "", deletion.Token));
+    }
+
+    private sealed class SlowRuntime(Func<Task> meanwhile) : HttpMessageHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            await meanwhile();
+            cancellationToken.ThrowIfCancellationRequested();
+            return Response(StatusCode.OK, new Cri.RunPodSandboxResponse { PodSandboxId = "s" });
+        }
+    }
+
     /// <summary>Every list with an empty filter is too large.</summary>
     private sealed class CrowdedRuntime : HttpMessageHandler
     {

@@ -65,6 +65,17 @@ public sealed class RemovedLogTests : IDisposable
         Assert.Equal(isComplete, lines.Length == Lines + 1);
     }
 
+    [Fact]
+    public async Task Without_tenants_a_slow_client_gets_all_lines_of_a_removed_log()
+    {
+        var reading = await StallAsync(isMultiTenant: false);
+
+        File.Delete(_file);
+        await PassAsync(seconds: 40);
+
+        Assert.Equal(Lines, (await ResumeAsync(reading)).Length);
+    }
+
     private bool IsTheLog(string descriptor)
     {
         try
@@ -83,9 +94,9 @@ public sealed class RemovedLogTests : IDisposable
         for (var i = 0; i < seconds; i++) _time.Advance(TimeSpan.FromSeconds(1));
     });
 
-    private async Task<Task> StallAsync()
+    private async Task<Task> StallAsync(bool isMultiTenant = true)
     {
-        var reading = Task.Run(() => new LogReader(new KeyedLocks(), _time)
+        var reading = Task.Run(() => new LogReader(new KeyedLocks(), _time) { MultiTenant = isMultiTenant }
             .CopyAsync("ns", _file, new LogOptions { Follow = true }, _ => Task.FromResult(false), _client, default));
         await await Task.WhenAny(_client.Stalled.Task, reading);
         return reading;

@@ -84,6 +84,35 @@ public sealed class ObjectWatchesTests
     }
 
     [Fact]
+    public async Task A_slow_read_of_a_polled_object_is_not_abandoned()
+    {
+        var time = new TestTime();
+        var answer = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var reads = 0;
+        await using var app = await StartAsync(async http =>
+        {
+            var isSlow = http.Request.Query["fieldSelector"] == "metadata.name=slow";
+            var version = isSlow ? Interlocked.Increment(ref reads) : 0;
+            if (isSlow) await answer.Task;
+            if (http.Request.Query.ContainsKey("watch")) return;
+            await http.Response.WriteAsync(
+                $$"""{ "metadata": {}, "items": [{ "metadata": { "name": "m", "resourceVersion": "{{version}}" } }] }""");
+        });
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri(app.Urls.First()) });
+        await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, time, NullLogger.Instance, _ => { });
+        await UseAllWatchesAsync(watches);
+
+        var first = VersionAsync(watches, "slow", "pod");
+        while (Volatile.Read(ref reads) == 0) await Task.Delay(10);
+        while (await Task.WhenAny(first, Task.Delay(100)) != first) time.Advance(5);
+        await Assert.ThrowsAsync<ObjectUnavailableException>(() => first);
+        var second = VersionAsync(watches, "slow", "pod");
+        answer.SetResult();
+
+        Assert.Equal("1", await second);
+    }
+
+    [Fact]
     public async Task Polling_notifies_only_the_pods_whose_object_has_changed()
     {
         var (time, version) = (new TestTime(), "1");

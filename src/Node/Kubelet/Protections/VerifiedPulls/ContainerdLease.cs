@@ -26,7 +26,7 @@ public sealed class ContainerdLease : IAsyncDisposable
     private const string SourcesLabel = UnpackedLayers.SourcesLabel;
     private const int MaxSources = 32;
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
-    private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DeleteTimeout = TimeSpan.FromMinutes(2);
 
     private readonly string _id = NewName();
     private readonly GrpcChannel _channel;

@@ -9,7 +9,7 @@ namespace MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 /// <summary>Gives images their names with containerd's own API. Its CRI plugin learns of each name through an event.</summary>
 public sealed class ImageNames(GrpcChannel channel, TimeProvider time)
 {
-    private static readonly TimeSpan ListingTimeout = TimeSpan.FromSeconds(30), NamePollInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan ListingTimeout = TimeSpan.FromMinutes(2), NamePollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly CriRuntime _runtime = new(channel, time);
     private readonly Names.Images.ImagesClient _names = new(channel);

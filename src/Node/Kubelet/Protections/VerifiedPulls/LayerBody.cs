@@ -6,6 +6,9 @@ public sealed class LayerBody(Stream inner, long size, DownloadTurn turn) : Stre
 {
     private long _read;
 
+    /// <summary>Called whenever the registry has sent something.</summary>
+    internal Action? OnReceived { get; init; }
+
     public override bool CanRead => true;
     public override bool CanSeek => false;
     public override bool CanWrite => false;
@@ -18,6 +21,7 @@ public sealed class LayerBody(Stream inner, long size, DownloadTurn turn) : Stre
         turn.End();
         var length = await inner.ReadAsync(buffer[..(int)Math.Min(buffer.Length, size + 1 - _read)], cancellationToken);
         _read += length;
+        OnReceived?.Invoke();
         // A decompressor reads until it has output. With empty blocks, a fast registry could block a thread for minutes.
         await turn.NextAsync(cancellationToken);
         return length;

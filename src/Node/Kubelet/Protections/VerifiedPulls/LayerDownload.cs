@@ -14,7 +14,7 @@ public static class LayerDownload
     /// <summary>32 MiB, which is what the highest ordinary levels of zstd need.</summary>
     private const int MaxWindowLog = 25;
 
-    private static readonly TimeSpan ChunkTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ProgressTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Returns the archive in chunks, each valid until the next. It is verified only when the sequence has ended.</summary>
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(Repository repository, Layer layer, LayerCheck check,
@@ -22,8 +22,11 @@ public static class LayerDownload
     {
         using var response = await repository.OpenAsync(layer, cancellationToken);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(ChunkTimeout);
-        await using var body = new LayerBody(await response.Content.ReadAsStreamAsync(cancellationToken), layer.Size, turn);
+        patience.CancelAfter(ProgressTimeout);
+        await using var body = new LayerBody(await response.Content.ReadAsStreamAsync(cancellationToken), layer.Size, turn)
+        {
+            OnReceived = () => patience.CancelAfter(ProgressTimeout),
+        };
         await using var archive = await DecompressAsync(body, patience.Token);
         if (archive is ZstandardStream) check.Window = 1 << MaxWindowLog;
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -36,7 +39,7 @@ public static class LayerDownload
             patience.CancelAfter(Timeout.InfiniteTimeSpan);
             yield return buffer.AsMemory(0, length);
             await turn.NextAsync(cancellationToken); // a few bytes from the network can keep a thread busy for a long time
-            patience.CancelAfter(ChunkTimeout);
+            patience.CancelAfter(ProgressTimeout);
             if (length < ChunkBytes) break;
         }
         Digests.Expect(layer.DiffId, Digests.Of(hash));

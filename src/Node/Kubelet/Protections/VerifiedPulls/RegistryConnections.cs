@@ -1,5 +1,6 @@
 using System.Net;
 using MiniKube.Machinery.Hosting.Streams;
+using MiniKube.Node.Kubelet.Images;
 
 namespace MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 

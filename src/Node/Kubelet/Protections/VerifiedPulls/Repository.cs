@@ -7,7 +7,8 @@ namespace MiniKube.Node.Kubelet.Protections.VerifiedPulls;
 public sealed class Repository(IEnumerable<RegistryHost> hosts, ImageName name, Cri.AuthConfig? credentials, string owner) : IDisposable
 {
     private const int MaxIndexDepth = 3;
-    private readonly RegistrySession[] _sessions = [.. hosts.Select(host => new RegistrySession(host, name, credentials, owner))];
+    private readonly RegistrySession[] _sessions =
+        [.. hosts.Select(host => new RegistrySession(host, name, CredentialsFor(host, credentials), owner))];
 
     public string Name => $"{name.Registry}/{name.Repository}";
 
@@ -48,6 +49,10 @@ public sealed class Repository(IEnumerable<RegistryHost> hosts, ImageName name, 
     {
         foreach (var session in _sessions) session.Dispose();
     }
+
+    /// <summary>As in containerd, credentials that name a server go only to that server.</summary>
+    private static Cri.AuthConfig? CredentialsFor(RegistryHost host, Cri.AuthConfig? auth) =>
+        auth?.ServerAddress is "" || auth?.ServerAddress == host.ServerAddress ? auth : null;
 
     private async Task<byte[]> ReadVerifiedAsync(string kind, string digest, CancellationToken cancellationToken)
     {

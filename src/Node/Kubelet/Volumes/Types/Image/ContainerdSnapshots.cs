@@ -18,7 +18,7 @@ public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) 
 
     internal static readonly string TooManyLayers = $"the image has more than {MaxLayers} layers";
 
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);
     private readonly Snapshots.SnapshotsClient _snapshots = new(channel);
     private readonly Cri.ImageService.ImageServiceClient _images = new(channel);
 

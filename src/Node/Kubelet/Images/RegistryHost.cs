@@ -7,13 +7,19 @@ using Tomlyn;
 using Tomlyn.Model;
 using Tomlyn.Serialization;
 
-namespace MiniKube.Node.Kubelet.Protections.VerifiedPulls;
+namespace MiniKube.Node.Kubelet.Images;
 
 /// <summary>A registry or one of its mirrors, as configured in containerd's <c>certs.d</c> directory.</summary>
 /// <param name="Url">The root of its API, without a trailing slash.</param>
 public sealed record RegistryHost(Uri Url)
 {
     private static readonly string[] Settings = ["capabilities", "ca", "client", "skip_verify", "header", "override_path", "dial_timeout"];
+
+    /// <summary>The host and port as they are written, which is how containerd compares them.</summary>
+    internal string Authority => Url.OriginalString.Split('/')[2];
+
+    /// <summary>The form of <see cref="Cri.AuthConfig.ServerAddress"/> that restricts credentials to this host.</summary>
+    internal string ServerAddress => "https://" + Authority;
 
     public IReadOnlyList<string> Capabilities { get; private init; } = ["pull", "resolve"];
 

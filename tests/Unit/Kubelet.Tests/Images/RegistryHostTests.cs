@@ -1,6 +1,6 @@
-using MiniKube.Node.Kubelet.Protections.VerifiedPulls;
+using MiniKube.Node.Kubelet.Images;
 
-namespace MiniKube.Kubelet.Tests.Protections.VerifiedPulls;
+namespace MiniKube.Kubelet.Tests.Images;
 
 public sealed class RegistryHostTests : IDisposable
 {
