@@ -45,7 +45,7 @@ public sealed class ServerLeases(StoreClient client, StorageKeys keys, TimeProvi
         long began = time.GetTimestamp();
         try
         {
-            await WriteKeyAsync(server, others, cancellationToken);
+            await WriteKeyAsync(server, found.Header.ClusterId, others, cancellationToken);
         }
         finally
         {
@@ -54,13 +54,13 @@ public sealed class ServerLeases(StoreClient client, StorageKeys keys, TimeProvi
         }
     }
 
-    private async Task WriteKeyAsync(ServerAddress server, Mvccpb.KeyValue[] others, CancellationToken cancellationToken)
+    private async Task WriteKeyAsync(ServerAddress server, ulong clusterId, Mvccpb.KeyValue[] others, CancellationToken cancellationToken)
     {
         long now = time.GetTimestamp();
         long lease = await client.GrantLeaseAsync(others is [] ? LoneLife : Life + (2 * Slowness), cancellationToken);
         string json = $$$"""
             {"kind":"Endpoints","apiVersion":"v1","metadata":{{{{(others is [] ? LoneMark : "")}}}},
-            "{{{ClusterField}}}":"{{{found.Header.ClusterId:x}}}",
+            "{{{ClusterField}}}":"{{{clusterId:x}}}",
             "subsets":[{"addresses":[{"ip":"{{{server.Ip}}}"}],"ports":[{"port":{{{server.Port}}}}]}]}
             """;
         await client.PutAsync(Key(server), Encoding.UTF8.GetBytes(json), lease, cancellationToken);
