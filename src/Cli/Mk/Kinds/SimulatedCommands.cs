@@ -1,6 +1,5 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Simulated;
-using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
@@ -25,7 +24,7 @@ internal sealed class SimulatedCommands : LocalCommands
         return new SavedLists(flags)
         {
             Controllers = simulation.Controllers,
-            Gpus = ListChange.Split([simulation.Gpus ?? ""]),
+            Gpus = simulation.Gpus?.Split(',') ?? [],
             Pool = simulation.LoadBalancerPool is null ? [] : AddressPools.OfSimulation(simulation.LoadBalancerPool),
         };
     }
