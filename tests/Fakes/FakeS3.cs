@@ -42,6 +42,9 @@ public sealed class FakeS3 : IAsyncDisposable
     /// <summary>Keys that cannot be written.</summary>
     public Predicate<string> Refuses { get; set; } = _ => false;
 
+    /// <summary>How long a listing or an error follows its headers.</summary>
+    public TimeSpan XmlDelay { get; set; }
+
     /// <summary>What it reports for every object.</summary>
     public DateTimeOffset ModifiedAt { get; set; } = TimeProvider.System.GetUtcNow();
 
@@ -72,12 +75,19 @@ public sealed class FakeS3 : IAsyncDisposable
         if (error is not null)
         {
             http.Response.StatusCode = error.StartsWith("NoSuch", StringComparison.Ordinal) ? 404 : 403;
-            await http.Response.WriteAsync($"<Error><Code>{error}</Code><Message>refused</Message></Error>");
+            await WriteXmlAsync(http, $"<Error><Code>{error}</Code><Message>refused</Message></Error>");
         }
         else if (request.Method == "PUT") Objects[key] = body.ToArray();
         else if (request.Method == "DELETE") Objects.TryRemove(key, out _);
         else if (key.Length > 0) await http.Response.Body.WriteAsync(Objects[key]);
-        else await http.Response.WriteAsync(List($"{request.Query["prefix"]}", $"{request.Query["continuation-token"]}").ToString());
+        else await WriteXmlAsync(http, List($"{request.Query["prefix"]}", $"{request.Query["continuation-token"]}").ToString());
+    }
+
+    private async Task WriteXmlAsync(HttpContext http, string xml)
+    {
+        await http.Response.Body.FlushAsync(http.RequestAborted);
+        await Task.Delay(XmlDelay, http.RequestAborted);
+        await http.Response.WriteAsync(xml, http.RequestAborted);
     }
 
     private XElement List(string prefix, string after)

@@ -20,6 +20,7 @@ public sealed class SharedBucketTests : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         _s3 = await FakeS3.StartAsync();
+        _s3.XmlDelay = TimeSpan.FromMilliseconds(300);
         _link = SlowLink.To(new Uri(_s3.Endpoint), TimeSpan.FromMilliseconds(20));
         Directory.CreateDirectory(_folder["downloads"]);
         var settings = $$"""{"endpoint": "http://127.0.0.1:{{_link.Port}}", "accessKeyId": "{{FakeS3.KeyId}}", "secretAccessKey": "s"}""";
