@@ -32,7 +32,7 @@ internal sealed record OtherClusters(IReadOnlyList<OtherCluster> Found, string? 
         }
 
         List<string> arguments = ["other-clusters", $"--data-dir={cluster.Paths.Store(1)}", $"--backup-dir={cluster.Paths.Backups}"];
-        var bucket = cluster.Spec.Machine?.Backups.Url;
+        var bucket = cluster.Kind.Store().BucketOf(cluster.Spec);
         if (bucket is not null)
         {
             arguments.AddRange($"--backup-s3-url={bucket}", $"--backup-s3-config={BucketAccess.FileOf(cluster.Paths)}");
