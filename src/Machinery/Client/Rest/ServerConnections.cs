@@ -8,7 +8,8 @@ namespace MiniKube.Machinery.Client.Rest;
 /// <summary>Creates the pool of connections to an API server.</summary>
 internal static class ServerConnections
 {
-    private static readonly TimeSpan LocalConnectTimeout = TimeSpan.FromSeconds(2);
+    /// <summary>Includes the TLS handshake, for which client-go allows a busy server this long.</summary>
+    private static readonly TimeSpan LocalConnectTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>client-go has 30 seconds to connect, and 10 for the TLS handshake.</summary>
     private static readonly TimeSpan KubectlConnectTimeout = TimeSpan.FromSeconds(40);
