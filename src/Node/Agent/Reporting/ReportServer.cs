@@ -19,7 +19,7 @@ internal sealed class ReportServer : IDisposable
     private const int MaxConnections = 64;
 
     private static readonly TimeSpan HandshakeLimit = TimeSpan.FromSeconds(20);
-    private static readonly string[] Readers = ["system:masters", "kubeadm:cluster-admins", "system:nodes"];
+    private static readonly string[] Administrators = ["system:masters", "kubeadm:cluster-admins"];
 
     private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly ClusterPaths _paths;
@@ -80,8 +80,10 @@ internal sealed class ReportServer : IDisposable
             await using var tls = new SslStream(new NetworkStream(socket));
             var cluster = LocalCluster.Open(_paths, _time);
             var channel = new AgentChannel(tls);
-            if (await AuthenticateAsync(tls, cluster.Spec.NodeName(1), cancellationToken))
-                await new ReportSession(channel, cluster, _probe, _time).RunAsync(cancellationToken);
+            var groups = await AuthenticateAsync(tls, cluster.Spec.NodeName(1), cancellationToken);
+            var isAdministrator = groups.Any(Administrators.Contains);
+            if (isAdministrator || groups.Contains("system:nodes"))
+                await new ReportSession(channel, cluster, _probe, isAdministrator, _time).RunAsync(cancellationToken);
             else
                 await ReportSession.RefuseAsync(channel, "only administrators and nodes may ask an agent", cancellationToken);
         }
@@ -100,9 +102,9 @@ internal sealed class ReportServer : IDisposable
         }
     }
 
-    /// <returns>Whether the client may ask.</returns>
+    /// <returns>The groups of the client.</returns>
     /// <exception cref="AuthenticationException">It has no certificate of the cluster's authority.</exception>
-    private async Task<bool> AuthenticateAsync(SslStream tls, string node, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<string>> AuthenticateAsync(SslStream tls, string node, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(HandshakeLimit);
@@ -124,6 +126,6 @@ internal sealed class ReportServer : IDisposable
                 DisableCertificateDownloads = true,
             },
         }, limit.Token);
-        return CertificateSubject.Of((X509Certificate2)tls.RemoteCertificate!)?.Groups.Any(Readers.Contains) == true;
+        return [.. CertificateSubject.Of((X509Certificate2)tls.RemoteCertificate!)?.Groups ?? []];
     }
 }

@@ -8,7 +8,8 @@ using MiniKube.Machinery.Cluster.Observation.Trials;
 namespace MiniKube.Node.Agent.Reporting;
 
 /// <summary>Answers the requests of one connection, until that is closed or idle.</summary>
-internal sealed class ReportSession(AgentChannel channel, LocalCluster cluster, SharedProbe probe, TimeProvider time)
+/// <param name="isAdministrator">As in Kubernetes, a node does not learn the volumes of other nodes.</param>
+internal sealed class ReportSession(AgentChannel channel, LocalCluster cluster, SharedProbe probe, bool isAdministrator, TimeProvider time)
 {
     private const double MaxSampleSeconds = 5;
     private static readonly TimeSpan IdleLimit = TimeSpan.FromMinutes(1);
@@ -64,7 +65,7 @@ internal sealed class ReportSession(AgentChannel channel, LocalCluster cluster, 
                 return new AgentReply(Processes: [.. (await cluster.ReadStatusAsync(sample, cancellationToken)).Select(ProcessReport.Of)])
                 {
                     IsJoining = MachineFolder.IsJoining(cluster.Paths),
-                    Volumes = new VolumeFolders(cluster.Paths.Volumes).Read(cluster.Spec.Machine!.Name),
+                    Volumes = isAdministrator ? new VolumeFolders(cluster.Paths.Volumes).Read(cluster.Spec.Machine!.Name) : null,
                 };
             case AgentRequest.Try:
                 var outcomes = await new TrialRunner(cluster, time).AnswerAsync(request.Trials ?? [], cancellationToken);

@@ -64,6 +64,15 @@ public sealed class ReportServerTests : IAsyncLifetime, IDisposable
         Assert.Equal("absent", Assert.Single(processes, p => p.Kind == ProcessKind.Kubelet).State);
     }
 
+    [Theory]
+    [InlineData("system:nodes", false)]
+    [InlineData("kubeadm:cluster-admins", true)]
+    public async Task Only_administrators_get_the_volumes(string group, bool getsVolumes)
+    {
+        using var agent = await ConnectAsync(group);
+        Assert.Equal(getsVolumes, (await agent.AskAsync(new AgentRequest(AgentRequest.Status), Limit, default)).Volumes is not null);
+    }
+
     [Fact]
     public async Task Other_users_of_the_cluster_are_refused() => Assert.Equal("only administrators and nodes may ask an agent",
         (await Assert.ThrowsAsync<IOException>(() => ConnectAsync("developers"))).Message);
