@@ -77,6 +77,10 @@ public sealed record ClusterSpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Disabled { get; init; }
 
+    /// <summary>Gives a new store of several members its own cluster ID, by which backups are told apart. Null for a fixed token.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? StoreToken { get; init; }
+
     /// <summary>Whether the components apply the limits that keep tenants apart. The same on all machines.</summary>
     public bool MultiTenant { get; init; }
 

@@ -22,6 +22,14 @@ public sealed class GrowingStoreTests : IDisposable
     }
 
     [Fact]
+    public void All_founders_get_the_token_of_their_cluster()
+    {
+        var cluster = Cluster(new ClusterSpec { StoreToken = "own" });
+        Assert.All((string[])["store-1", "store-2", "store-3"],
+            name => Assert.Contains("--initial-cluster-token=own", cluster.Process(name).Spec.Arguments));
+    }
+
+    [Fact]
     public void New_members_never_found_a_store_of_their_own()
     {
         var cluster = Cluster(Growing);

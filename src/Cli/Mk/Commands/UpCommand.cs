@@ -155,7 +155,7 @@ public sealed class UpCommand
 
     private ClusterSpec Defaults(ParseResult result, ClusterSpec? saved)
     {
-        var spec = Apply(result, saved ?? new ClusterSpec());
+        var spec = Apply(result, saved ?? new ClusterSpec { StoreToken = Guid.NewGuid().ToString("N") });
         return spec.Kind.Commands().WithDefaults(spec, saved);
     }
 

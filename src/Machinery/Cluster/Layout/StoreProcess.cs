@@ -29,7 +29,7 @@ public static class StoreProcess
             [
                 .. members[n - 1].Flags(StoreMember.InitialCluster(members.Take(Math.Max(n, founders)))),
                 $"--initial-cluster-state={(n <= founders ? "new" : "existing")}",
-                "--initial-cluster-token=mk",
+                $"--initial-cluster-token={spec.StoreToken ?? "mk"}",
                 // Slower than the defaults of etcd: ten heartbeats a second are the largest cost of an idle cluster.
                 "--heartbeat-interval=250",
                 "--election-timeout=1500",
