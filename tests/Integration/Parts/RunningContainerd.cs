@@ -12,7 +12,10 @@ internal static class RunningContainerd
     {
         Directory.CreateDirectory(paths.Node(1));
         await File.WriteAllTextAsync(ContainerdProcess.ConfigFile(1, paths), ContainerdProcess.Config(1, paths, runc));
-        return ChildProcess.Start("containerd", ["--config", ContainerdProcess.ConfigFile(1, paths)], environment);
+
+        // The test runner hides the machine's authorities with a path that is not a folder, which Go refuses.
+        (string, string)[] variables = [("SSL_CERT_DIR", "/nonexistent"), .. environment ?? []];
+        return ChildProcess.Start("containerd", ["--config", ContainerdProcess.ConfigFile(1, paths)], variables);
     }
 
     /// <summary>crun refuses a machine with both versions of cgroups, so version 2 is hidden from it, as on the nodes of mk up.</summary>
