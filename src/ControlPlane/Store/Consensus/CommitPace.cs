@@ -6,14 +6,19 @@ namespace MiniKube.ControlPlane.Store.Consensus;
 /// </summary>
 internal sealed class CommitPace(TimeProvider time)
 {
+    private const int Samples = 3;
+
     /// <summary>The batches that are not committed yet, oldest first.</summary>
     private readonly Queue<(ulong LastIndex, long Received)> _open = new();
 
-    /// <summary>How long the last committed batch took.</summary>
-    public TimeSpan Last { get; private set; }
+    /// <summary>How long the last batches took. A member that is catching up measures some wrongly: it receives one batch late, and learns
+    /// late that another is committed.</summary>
+    private readonly TimeSpan[] _recent = new TimeSpan[Samples];
+    private int _next;
 
-    /// <summary>The shorter of the last two times. A member that is catching up learns late of one commit, which then seems slow.</summary>
-    public TimeSpan Confirmed { get; private set; }
+    public TimeSpan Slowest => _recent.Max();
+
+    public TimeSpan Fastest => _recent.Min();
 
     /// <summary>How long the oldest uncommitted batch has been waiting; zero if there is none.</summary>
     public TimeSpan Waiting => _open.TryPeek(out var oldest) ? time.GetElapsedTime(oldest.Received) : TimeSpan.Zero;
@@ -28,9 +33,8 @@ internal sealed class CommitPace(TimeProvider time)
             return;
         }
 
-        TimeSpan took = Waiting;
-        Confirmed = took < Last ? took : Last;
-        Last = took;
+        _recent[_next] = Waiting;
+        _next = (_next + 1) % Samples;
         while (IsOldestCommitted(index))
         {
             _open.Dequeue();

@@ -46,7 +46,8 @@ public sealed partial class ConsensusHost
             if (now.HasLeader && now.LeaderId != MemberId) seen.TrySetResult();
         }
 
-        using var late = new CancellationTokenSource((_options.TickInterval * (_options.ElectionTicks * 2)) + _core.ExtraTime, _options.Time);
+        TimeSpan limit = (_options.TickInterval * (_options.ElectionTicks * 2)) + _core.ExtraTime;
+        using var late = new CancellationTokenSource(limit, _options.Time);
         using CancellationTokenRegistration tooLate = late.Token.Register(
             () => seen.TrySetException(new ConsensusException(ConsensusFailure.TransferFailed, "leadership was not taken over in time")));
         using CancellationTokenRegistration givenUp = cancellationToken.Register(() => seen.TrySetCanceled(cancellationToken));

@@ -43,7 +43,7 @@ internal sealed partial class CoreLoop
         bool isFollower = _core.Role != RaftRole.Leader;
         TimeSpan stall = _disk.Pace.Stall;
         _idleDiskTicks = stall > TimeSpan.Zero ? 0 : Math.Min(_idleDiskTicks + ticks, _options.ElectionTicks);
-        TimeSpan maxStall = (ElectionTimeout * MaxStallElectionTimeouts) + _commits.Confirmed;
+        TimeSpan maxStall = (ElectionTimeout * MaxStallElectionTimeouts) + _commits.Fastest;
         bool isRested = _idleDiskTicks == _options.ElectionTicks;
         bool keepsUp = isRested || (stall < maxStall && _disk.Pace.Last < maxStall);
 

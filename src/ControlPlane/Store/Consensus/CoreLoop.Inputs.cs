@@ -26,7 +26,7 @@ internal sealed partial class CoreLoop
         if (_options.CampaignsFirst) SkipFirstElectionTimeout();
         _snapshotRequestTicks = Math.Max(0, _snapshotRequestTicks - ticks);
         ulong leader = _leadership.Now.LeaderId;
-        _pending.Expire(leader, leader != 0 ? ExtraTime : TimeSpan.Zero);
+        _pending.Expire(leader, _core.Leader != 0 ? ExtraTime : TimeSpan.Zero);
         _reads.Expire(leader != 0, ExtraTime);
         FailLeaderless();
     }

@@ -31,14 +31,14 @@ internal sealed partial class CoreLoop
     private void ExtendTimeouts(int ticks)
     {
         ExtendRequests(_options.TickInterval * ticks);
-        _core.ExtraTransferTicks = (int)(2 * _commits.Last / _options.TickInterval);
+        _core.ExtraTransferTicks = (int)(2 * _commits.Slowest / _options.TickInterval);
         _core.ExtraElectionTicks = ExtraElectionTicks();
     }
 
     /// <summary>The extra time shrinks gradually, so that the requests that have waited behind a slow round can finish.</summary>
     private void ExtendRequests(TimeSpan elapsed)
     {
-        TimeSpan slowest = _commits.Waiting > _commits.Last ? _commits.Waiting : _commits.Last;
+        TimeSpan slowest = _commits.Waiting > _commits.Slowest ? _commits.Waiting : _commits.Slowest;
         long needed = Math.Min(slowest.Ticks * SyncsPerRequest, s_maxExtraTime.Ticks);
         Volatile.Write(ref _extraTimeTicks, Math.Max(needed, (ExtraTime - elapsed).Ticks));
     }
@@ -70,5 +70,5 @@ internal sealed partial class CoreLoop
 
     /// <summary>Whether the others have committed without this member, and its disk has been stalled for longer than theirs take.</summary>
     private bool IsDiskBehindOthers(int electionTimeouts) =>
-        _core.Committed > _stored && _disk.Pace.Stall >= (ElectionTimeout * electionTimeouts) + _commits.Last;
+        _core.Committed > _stored && _disk.Pace.Stall >= (ElectionTimeout * electionTimeouts) + _commits.Slowest;
 }

@@ -22,7 +22,8 @@ internal sealed class StandardObjectsCopy
     public async Task WriteAsync(StorageParts storage, CancellationToken cancellationToken)
     {
         if (_puts is not { } puts) return;
-        await storage.Connection.CallAsync(CallKind.GuardedWrite, (member, options) => member.Kv.TxnAsync(puts, options), cancellationToken);
+        await storage.Connection.CallAsync(CallKind.GuardedWrite, (member, options) => member.Kv.TxnAsync(puts, options),
+            cancellationToken);
     }
 
     /// <summary>Takes the copy from a cluster that no user has seen, unless there is one.</summary>
