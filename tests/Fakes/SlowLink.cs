@@ -9,7 +9,7 @@ namespace MiniKube.Fakes;
 /// </summary>
 public sealed class SlowLink : IAsyncDisposable
 {
-    private static readonly TimeSpan s_pauseBetweenPieces = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan PauseBetweenPieces = TimeSpan.FromMilliseconds(5);
 
     private readonly EndPoint _server;
     private readonly TimeSpan _delay;
@@ -130,7 +130,7 @@ public sealed class SlowLink : IAsyncDisposable
                 if (end > start)
                 {
                     await client.WriteAsync(buffer.AsMemory(start..end), _stopping.Token);
-                    await Task.Delay(s_pauseBetweenPieces, _stopping.Token);
+                    await Task.Delay(PauseBetweenPieces, _stopping.Token);
                     start = end;
                 }
             }

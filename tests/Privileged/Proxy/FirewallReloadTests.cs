@@ -33,7 +33,7 @@ public sealed class FirewallReloadTests : IAsyncLifetime, IDisposable
         spec: {podSelector: {matchLabels: {app: web}}, policyTypes: [Ingress], ingress: [{ports: [{protocol: UDP, port: 80}]}]}
         """;
 
-    private static readonly ProxyOptions s_options = new() { HostnameOverride = "node-1" };
+    private static readonly ProxyOptions Options = new() { HostnameOverride = "node-1" };
 
     private readonly TestNode _node = new();
     private readonly TestNode _client = new();
@@ -73,6 +73,7 @@ public sealed class FirewallReloadTests : IAsyncLifetime, IDisposable
     public void Dispose()
     {
         _stop.Dispose();
+        _loop?.Dispose();
         _api.Dispose();
     }
 
@@ -92,7 +93,7 @@ public sealed class FirewallReloadTests : IAsyncLifetime, IDisposable
 
         await UntilAsync(() =>
         {
-            _time.Advance(s_options.IptablesSyncPeriod);
+            _time.Advance(Options.IptablesSyncPeriod);
             return ArrivesAsync(Allowed);
         });
         Assert.False(await ArrivesAsync(Denied));
@@ -186,9 +187,9 @@ public sealed class FirewallReloadTests : IAsyncLifetime, IDisposable
     {
         var commands = new IptablesCommandRunner(_node, _programs);
         await using var client = _api.Client("kube-proxy");
-        await using var guard = new PolicyGuard(s_options.Families, commands, _node.StartProgram, NullLogger.Instance);
+        await using var guard = new PolicyGuard(Options.Families, commands, _node.StartProgram, NullLogger.Instance);
         var informers = new InformerFactory(client, NullLoggerFactory.Instance, TimeProvider.System);
-        using var loop = new PolicyLoop(s_options, informers, commands, _time, NullLogger.Instance) { Guard = guard };
+        using var loop = new PolicyLoop(Options, informers, commands, _time, NullLogger.Instance) { Guard = guard };
         _loop = loop;
         await Task.WhenAll(informers.RunAsync(cancellationToken), loop.RunAsync(cancellationToken));
     }

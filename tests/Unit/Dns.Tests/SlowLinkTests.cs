@@ -10,12 +10,12 @@ namespace MiniKube.Dns.Tests;
 /// <summary>The forwarder and its real client ask a name server whose responses are delayed, and over TCP also split.</summary>
 public sealed class SlowLinkTests : IAsyncLifetime, IDisposable
 {
-    private static readonly IPEndPoint s_anyPort = new(IPAddress.Loopback, 0);
-    private static readonly Query s_query = Query.TryRead(Packets.Query("www.example.com", RecordType.A), out _)!;
+    private static readonly IPEndPoint AnyPort = new(IPAddress.Loopback, 0);
+    private static readonly Query Example = Query.TryRead(Packets.Query("www.example.com", RecordType.A), out _)!;
 
     private readonly CancellationTokenSource _stop = new(TimeSpan.FromMinutes(3));
     private readonly FakeTimeProvider _time = new();
-    private readonly TcpListener _tcp = new(s_anyPort);
+    private readonly TcpListener _tcp = new(AnyPort);
     private UdpClient _udp = null!;
     private SlowLink _link = null!;
 
@@ -54,7 +54,7 @@ public sealed class SlowLinkTests : IAsyncLifetime, IDisposable
     {
         var server = new IPEndPoint(IPAddress.Loopback, _link.Port);
         using var forwarder = new Forwarder([server], new NameServerClient(), _time, NullLogger.Instance);
-        var asked = forwarder.AskAsync(s_query, _stop.Token);
+        var asked = forwarder.AskAsync(Example, _stop.Token);
 
         var datagram = await _udp.ReceiveAsync(_stop.Token);
         _time.Advance(TimeSpan.FromSeconds(9));
@@ -67,7 +67,7 @@ public sealed class SlowLinkTests : IAsyncLifetime, IDisposable
             await RespondOverTcpAsync(addresses);
         }
 
-        var records = ResponseReader.Records(await asked, s_query.Question.Length);
+        var records = ResponseReader.Records(await asked, Example.Question.Length);
         Assert.Equal(addresses, records?.Count);
         Assert.Equal(needsTcp, _link.SplitReplies > 0);
     }

@@ -10,9 +10,9 @@ namespace MiniKube.Dns.Tests;
 /// <summary>The tests decide when time passes, and when each query gets its response.</summary>
 public sealed class SlowNameServerTests : INameServerClient
 {
-    private static readonly IPEndPoint s_first = new(IPAddress.Parse("192.0.2.1"), 53);
-    private static readonly IPEndPoint s_second = new(IPAddress.Parse("192.0.2.2"), 53);
-    private static readonly Query s_query = Query.TryRead(Packets.Query("www.example.com", RecordType.A), out _)!;
+    private static readonly IPEndPoint First = new(IPAddress.Parse("192.0.2.1"), 53);
+    private static readonly IPEndPoint Second = new(IPAddress.Parse("192.0.2.2"), 53);
+    private static readonly Query Example = Query.TryRead(Packets.Query("www.example.com", RecordType.A), out _)!;
 
     private readonly FakeTimeProvider _time = new();
     private readonly Channel<Attempt> _attempts = Channel.CreateUnbounded<Attempt>();
@@ -22,12 +22,12 @@ public sealed class SlowNameServerTests : INameServerClient
     [InlineData(false)]
     public async Task A_slow_server_is_not_abandoned_when_the_next_one_is_asked(bool nextOneFails)
     {
-        using var forwarder = new Forwarder([s_first, s_second], this, _time, NullLogger.Instance);
-        var response = forwarder.AskAsync(s_query, CancellationToken.None);
+        using var forwarder = new Forwarder([First, Second], this, _time, NullLogger.Instance);
+        var response = forwarder.AskAsync(Example, CancellationToken.None);
         var slow = await NextAttemptAsync();
         _time.Advance(TimeSpan.FromSeconds(9));
         var next = await NextAttemptAsync();
-        Assert.Equal(s_second, next.Server);
+        Assert.Equal(Second, next.Server);
 
         if (nextOneFails)
         {
@@ -42,8 +42,8 @@ public sealed class SlowNameServerTests : INameServerClient
     [Fact]
     public async Task A_lost_query_is_repeated()
     {
-        using var forwarder = new Forwarder([s_first], this, _time, NullLogger.Instance);
-        var response = forwarder.AskAsync(s_query, CancellationToken.None);
+        using var forwarder = new Forwarder([First], this, _time, NullLogger.Instance);
+        var response = forwarder.AskAsync(Example, CancellationToken.None);
         var lost = await NextAttemptAsync();
         _time.Advance(TimeSpan.FromSeconds(2));
 
@@ -56,19 +56,19 @@ public sealed class SlowNameServerTests : INameServerClient
     [Fact]
     public async Task A_silent_server_fails_the_query_at_its_deadline_and_is_then_asked_last()
     {
-        using var forwarder = new Forwarder([s_first, s_second], this, _time, NullLogger.Instance);
-        var response = forwarder.AskAsync(s_query, CancellationToken.None);
+        using var forwarder = new Forwarder([First, Second], this, _time, NullLogger.Instance);
+        var response = forwarder.AskAsync(Example, CancellationToken.None);
         await NextAttemptAsync();
         _time.Advance(TimeSpan.FromSeconds(2));
         (await NextAttemptAsync()).Respond(ResponseCode.ServFail);
         _time.Advance(TimeSpan.FromSeconds(8));
         Assert.Equal(ResponseCode.ServFail, ResponseReader.Code(await response));
 
-        response = forwarder.AskAsync(s_query, CancellationToken.None);
+        response = forwarder.AskAsync(Example, CancellationToken.None);
         var attempt = await NextAttemptAsync();
         attempt.Respond(ResponseCode.NXDomain);
 
-        Assert.Equal(s_second, attempt.Server);
+        Assert.Equal(Second, attempt.Server);
         Assert.Equal(ResponseCode.NXDomain, ResponseReader.Code(await response));
     }
 
@@ -87,6 +87,6 @@ public sealed class SlowNameServerTests : INameServerClient
 
     private sealed record Attempt(IPEndPoint Server, TaskCompletionSource<byte[]> Response, CancellationToken Token)
     {
-        public void Respond(ResponseCode code) => Response.SetResult(ResponseWriter.Empty(s_query, code));
+        public void Respond(ResponseCode code) => Response.SetResult(ResponseWriter.Empty(Example, code));
     }
 }

@@ -11,13 +11,13 @@ public sealed class MovedIngressTests(Backends backends) : GatewayWorld(backends
     private const string Login = "auth-type: basic; auth-secret: users";
     private const string Router = "traefik.ingress.kubernetes.io/router.";
 
-    private static readonly string s_users = $"kind: Secret\nmetadata: {{name: users}}\ndata: {{auth: {Base64("ann:{PLAIN}pw")}}}";
+    private static readonly string Users = $"kind: Secret\nmetadata: {{name: users}}\ndata: {{auth: {Base64("ann:{PLAIN}pw")}}}";
 
     [Fact]
     public async Task A_password_is_neither_asked_for_nor_accepted_over_HTTP_if_the_host_has_TLS()
     {
         await DefineGatewayApiAsync();
-        await StartAsync(s_users, Secret("listener", "listener.test"), Secret("unlisted", "unlisted.test"),
+        await StartAsync(Users, Secret("listener", "listener.test"), Secret("unlisted", "unlisted.test"),
             GatewayWith("{name: https, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: listener}]}}"),
             Nginx(Login, Site("own")) + Tls("hosts: [own.test]"),
             Nginx(Login + "; ssl-redirect: 'false'", Site("unasked")) + Tls("hosts: [unasked.test], secretName: missing"),

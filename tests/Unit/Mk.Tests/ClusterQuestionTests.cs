@@ -8,7 +8,7 @@ public sealed class ClusterQuestionTests
 {
     private const string Clusters = "b has backups of 2 clusters:\n  1. cluster a\n  2. cluster b";
 
-    private static readonly ToolResult s_fetch =
+    private static readonly ToolResult Fetch =
         new("mk-store fetch b", ClusterQuestion.ExitCode, "b/first.db\nb/second.db\n", $"Error: {Clusters}\nTo choose, name a file\n");
 
     [Fact]
@@ -17,7 +17,7 @@ public sealed class ClusterQuestionTests
         using var terminal = new StringReader(" 2\n");
         await using var screen = new StringWriter();
 
-        var chosen = await new ClusterQuestion { Terminal = terminal, Error = screen }.AskAsync(s_fetch, CancellationToken.None);
+        var chosen = await new ClusterQuestion { Terminal = terminal, Error = screen }.AskAsync(Fetch, CancellationToken.None);
 
         Assert.Equal("b/second.db", chosen);
         Assert.Equal($"{Clusters}\nWhich cluster do you want to restore? [1-2] ", screen.ToString());
@@ -34,7 +34,7 @@ public sealed class ClusterQuestionTests
         using var terminal = new StringReader(answer);
         var question = new ClusterQuestion { Terminal = terminal, Error = TextWriter.Null };
 
-        await Assert.ThrowsAsync<CommandException>(() => question.AskAsync(s_fetch, CancellationToken.None));
+        await Assert.ThrowsAsync<CommandException>(() => question.AskAsync(Fetch, CancellationToken.None));
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class ClusterQuestionTests
     {
         var question = new ClusterQuestion { Terminal = null };
 
-        var error = await Assert.ThrowsAsync<CommandException>(() => question.AskAsync(s_fetch, CancellationToken.None));
+        var error = await Assert.ThrowsAsync<CommandException>(() => question.AskAsync(Fetch, CancellationToken.None));
 
         Assert.Equal($"{Clusters}\nTo choose, name a file", error.Message);
     }

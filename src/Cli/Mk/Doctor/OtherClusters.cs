@@ -16,7 +16,7 @@ internal sealed record OtherClusters(IReadOnlyList<OtherCluster> Found, string? 
     public const string Alert = "etcdBackupPlaceShared";
 
     /// <summary>The report must not wait for a bucket that does not respond. The check then counts as incomplete.</summary>
-    private static readonly TimeSpan s_maxWait = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     public static async Task<OtherClusters> ReadAsync(LocalCluster cluster, Facts facts, TimeProvider time,
         CancellationToken cancellationToken)
@@ -38,7 +38,7 @@ internal sealed record OtherClusters(IReadOnlyList<OtherCluster> Found, string? 
             arguments.AddRange($"--backup-s3-url={bucket}", $"--backup-s3-config={BucketAccess.FileOf(cluster.Paths)}");
         }
 
-        using var timeout = new CancellationTokenSource(s_maxWait, time);
+        using var timeout = new CancellationTokenSource(MaxWait, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {

@@ -14,12 +14,12 @@ internal static class RestoredRevision
 
     private const long RevisionsPerMillisecond = 50;
 
-    private static readonly DateTimeOffset s_epoch = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly DateTimeOffset Epoch = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <param name="known">The highest revision that is known to have been used.</param>
     public static long After(long known, DateTimeOffset now)
     {
-        var byClock = (long)(now - s_epoch).TotalMilliseconds * RevisionsPerMillisecond;
+        var byClock = (long)(now - Epoch).TotalMilliseconds * RevisionsPerMillisecond;
         return byClock > known && byClock <= Max ? byClock : known + FixedStep;
     }
 }

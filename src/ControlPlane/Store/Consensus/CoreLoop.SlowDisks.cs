@@ -18,7 +18,7 @@ internal sealed partial class CoreLoop
     /// <summary>Split votes can make this many elections necessary on fast disks.</summary>
     private const int UsualElections = 2;
 
-    private static readonly TimeSpan s_maxExtraTime = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan MaxExtraTime = TimeSpan.FromMinutes(2);
 
     private long _extraTimeTicks;
     private ulong _lastTermWithLeader;
@@ -39,7 +39,7 @@ internal sealed partial class CoreLoop
     private void ExtendRequests(TimeSpan elapsed)
     {
         TimeSpan slowest = _commits.Waiting > _commits.Slowest ? _commits.Waiting : _commits.Slowest;
-        long needed = Math.Min(slowest.Ticks * SyncsPerRequest, s_maxExtraTime.Ticks);
+        long needed = Math.Min(slowest.Ticks * SyncsPerRequest, MaxExtraTime.Ticks);
         Volatile.Write(ref _extraTimeTicks, Math.Max(needed, (ExtraTime - elapsed).Ticks));
     }
 

@@ -29,7 +29,7 @@ public sealed partial class IngressSettings
     private const string OldNginx = "ingress.kubernetes.io/";
     private const string Traefik = "traefik.ingress.kubernetes.io/";
 
-    private static readonly string[] s_schemeKeys = [Traefik + "service.serversscheme", "konghq.com/protocol"];
+    private static readonly string[] SchemeKeys = [Traefik + "service.serversscheme", "konghq.com/protocol"];
 
     private readonly IReadOnlyDictionary<string, string> _annotations;
     private readonly List<string> _keys = [];
@@ -104,7 +104,7 @@ public sealed partial class IngressSettings
         ProtocolKeysOf(service).Select(key => service.Annotations[key]).FirstOrDefault();
 
     internal static IEnumerable<string> ProtocolKeysOf(Service service) =>
-        s_schemeKeys.Where(key => service.Annotations.GetValueOrDefault(key) is "https" or "h2c" or "grpc" or "grpcs" or "wss");
+        SchemeKeys.Where(key => service.Annotations.GetValueOrDefault(key) is "https" or "h2c" or "grpc" or "grpcs" or "wss");
 
     private static bool HasOnlyGroups(string template) => !RewriteGroup.Replace(template, "").Contains('$', StringComparison.Ordinal);
 

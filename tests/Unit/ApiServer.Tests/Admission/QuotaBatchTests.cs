@@ -11,7 +11,7 @@ namespace MiniKube.ApiServer.Tests.Admission;
 /// <summary>Many requests at once under a quota, on a slow disk and on several servers. Each plugin stands for one server.</summary>
 public sealed class QuotaBatchTests : IDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private readonly FakeTimeProvider _time = new(Requests.Now);
     private readonly InMemoryObjects _objects = new();
@@ -188,7 +188,7 @@ public sealed class QuotaBatchTests : IDisposable
         var request = Request(name);
         try
         {
-            await server.ValidateAsync(request, CancellationToken.None).AsTask().WaitAsync(s_patience, CancellationToken.None);
+            await server.ValidateAsync(request, CancellationToken.None).AsTask().WaitAsync(Patience, CancellationToken.None);
             _objects.With("", "pods", request.Object!.Document.ToJsonString());
             return null;
         }

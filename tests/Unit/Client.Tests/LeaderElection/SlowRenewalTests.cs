@@ -7,7 +7,7 @@ namespace MiniKube.Client.Tests.LeaderElection;
 /// <summary>A leader keeps its Lease on a store whose writes are slow, and its rivals wait that much longer.</summary>
 public sealed class SlowRenewalTests
 {
-    private static readonly LeaderElectionOptions s_options = new()
+    private static readonly LeaderElectionOptions Options = new()
     {
         Name = "work",
         Identity = "one",
@@ -24,8 +24,8 @@ public sealed class SlowRenewalTests
         await using var server = await LeaseServer.StartAsync();
         server.OnWrite = () => time.Advance(TimeSpan.FromSeconds(writeSeconds));
         await using var client = server.Api.Client();
-        var lease = new LeaseLock(client.Resource<Lease>(), s_options, time);
-        var term = new LeaderTerm("work", s_options.RenewDeadline, time);
+        var lease = new LeaseLock(client.Resource<Lease>(), Options, time);
+        var term = new LeaderTerm("work", Options.RenewDeadline, time);
 
         Assert.True(await lease.TryTakeAsync(CancellationToken.None));
         Assert.True(await lease.TryTakeAsync(CancellationToken.None));

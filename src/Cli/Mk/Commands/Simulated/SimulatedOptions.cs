@@ -72,7 +72,7 @@ internal sealed class SimulatedOptions(ComponentOptions components)
         ControllerManagerFlags = components.Merge(result, ProcessKind.ControllerManager, spec.ControllerManagerFlags),
     };
 
-    private IReadOnlyList<string> MergeControllers(ParseResult result, IReadOnlyList<string> saved)
+    private List<string> MergeControllers(ParseResult result, IReadOnlyList<string> saved)
     {
         List<string> values = [.. CommaLists.Split(result.GetValue(_controllers))];
         if (values is [None])

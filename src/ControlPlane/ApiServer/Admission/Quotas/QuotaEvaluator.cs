@@ -8,7 +8,7 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Quotas;
 internal sealed class QuotaEvaluator(IObjectReader objects)
 {
     /// <summary>How often charges that wait for room look at what other servers and the controller have done.</summary>
-    private static readonly TimeSpan s_recheckInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Ledger> _ledgers = new(StringComparer.Ordinal);
@@ -74,7 +74,7 @@ internal sealed class QuotaEvaluator(IObjectReader objects)
             var waitsForRoom = !batch.WasOutdated && waiting.Any(charge => !charge.Decision.Task.IsCompleted);
             if (waitsForRoom)
             {
-                await Task.WhenAny(changed, Task.Delay(s_recheckInterval, time, CancellationToken.None));
+                await Task.WhenAny(changed, Task.Delay(RecheckInterval, time, CancellationToken.None));
             }
         }
     }
@@ -160,7 +160,7 @@ internal sealed class QuotaEvaluator(IObjectReader objects)
     {
         private const int MinWrites = 3;
 
-        private static readonly TimeSpan s_length = TimeSpan.FromSeconds(5);
+        private static readonly TimeSpan Length = TimeSpan.FromSeconds(5);
 
         private int _writes;
         private TimeSpan _elapsed;
@@ -174,7 +174,7 @@ internal sealed class QuotaEvaluator(IObjectReader objects)
 
             _writes++;
             _elapsed += took;
-            if (_writes < MinWrites || _elapsed < s_length)
+            if (_writes < MinWrites || _elapsed < Length)
             {
                 return TimeSpan.Zero;
             }

@@ -19,7 +19,7 @@ internal enum MemberState
 /// <param name="patience">How long callers wait for the read. The read itself continues, so that a late response counts too.</param>
 internal sealed class MemberProbe(KV.KVClient kv, StoreHealth health, TimeSpan patience, TimeProvider time)
 {
-    private static readonly RangeRequest s_request = new() { Key = ByteString.CopyFromUtf8("\0"), CountOnly = true, Serializable = true };
+    private static readonly RangeRequest Request = new() { Key = ByteString.CopyFromUtf8("\0"), CountOnly = true, Serializable = true };
 
     private readonly Lock _gate = new();
     private Task<MemberState> _reading = Task.FromResult(MemberState.Silent);
@@ -55,7 +55,7 @@ internal sealed class MemberProbe(KV.KVClient kv, StoreHealth health, TimeSpan p
     {
         try
         {
-            using AsyncUnaryCall<RangeResponse> call = kv.RangeAsync(s_request, StoreConnection.Options(CallKind.Read));
+            using AsyncUnaryCall<RangeResponse> call = kv.RangeAsync(Request, StoreConnection.Options(CallKind.Read));
             await call;
             health.Answered();
             return MemberState.Working;

@@ -4,18 +4,20 @@ using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 namespace MiniKube.ApiServer.Tests.Storage.Etcd;
 
 /// <summary>A slow member is waited for, one that hangs is bypassed, and only a store without a leader is down.</summary>
-public sealed class StoreCallTests : IAsyncLifetime
+public sealed class StoreCallTests : IAsyncLifetime, IDisposable
 {
     /// <summary>More probes than fit into all timeouts of these tests.</summary>
     private const int ManyProbes = 10;
 
-    private static readonly TimeSpan s_timeout = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromMilliseconds(100);
 
     private readonly ScriptedMember[] _members = [new(), new(), new()];
     private readonly TaskCompletionSource _held = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private StoreConnection? _connection;
 
     public Task InitializeAsync() => Task.WhenAll(_members.Select(member => member.StartAsync()));
+
+    public void Dispose() => _connection?.Dispose();
 
     public async Task DisposeAsync()
     {
@@ -132,9 +134,9 @@ public sealed class StoreCallTests : IAsyncLifetime
         var options = new StoreOptions
         {
             Servers = [.. members.Select(member => member.Address)],
-            AttemptTimeout = s_timeout,
-            ReadBudget = s_timeout,
-            WriteBudget = s_timeout,
+            AttemptTimeout = ShortTimeout,
+            ReadBudget = ShortTimeout,
+            WriteBudget = ShortTimeout,
         };
         _connection?.Dispose();
         _connection = new StoreConnection(options, TimeProvider.System);
