@@ -21,6 +21,7 @@ internal sealed partial class CoreLoop
         ExtendTimeouts(ticks);
         CheckDiskPace(ticks);
         CheckAside(ticks);
+        _pace.SyncTime = _disk.Pace.Average;
         _core.MinEntriesForFurtherRound = _pace.MinEntriesForFurtherRound;
         for (int i = 0; i < ticks && !_isDeaf; i++) _core.Tick();
         if (_options.CampaignsFirst) SkipFirstElectionTimeout();

@@ -76,6 +76,22 @@ public sealed class RoundPaceTests
         Assert.Equal(1, _pace.MinEntriesForRound);
     }
 
+    [Theory]
+    [InlineData(1, 1, 0)]
+    [InlineData(8, 1, 10)]
+    [InlineData(1, 8, 10)]
+    public void On_a_slow_disk_a_round_waits_for_several_writers(ulong entriesBefore, ulong entries, int delay)
+    {
+        _pace.SyncTime = TimeSpan.FromMilliseconds(50);
+        for (ulong i = 1; i <= 100; i++) Round(i, 60);
+
+        _pace.Expect(entriesBefore);
+        _pace.Expect(entries);
+
+        Assert.Equal(RoundPace.EntriesWorthASlowRound, _pace.MinEntriesForFurtherRound);
+        Assert.Equal(TimeSpan.FromMilliseconds(delay), _pace.Delay ?? TimeSpan.Zero);
+    }
+
     private void Round(ulong index, int milliseconds)
     {
         _pace.Opened(index);
