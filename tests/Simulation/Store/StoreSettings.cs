@@ -190,7 +190,7 @@ public sealed record StoreSettings
         SlowSyncMillis = syncMillis,
         Founders = seed % 5 == 4 ? 1 : 3,
         CalmSeconds = 9 + (syncMillis / 1000),
-        ThinkMillis = 1000,
+        ThinkMillis = 400,
     };
 
     /// <summary>The settings for a seed.</summary>
