@@ -112,6 +112,17 @@ public sealed class FirewallReloadTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task The_probe_of_the_doctor_passes()
+    {
+        await RunAsync($"ip link set veth2 down; ip link set veth2 name vethmkprobe up; ip route replace {V4}2 dev vethmkprobe");
+        await StartProxyAsync();
+
+        await RunAsync("iptables -t mangle -I FORWARD -i vethmkprobe -j ACCEPT");
+
+        await UntilAsync(() => ArrivesAsync(Denied));
+    }
+
+    [Fact]
     public async Task Policies_hold_across_a_restart_even_without_the_API_server()
     {
         await StartProxyAsync();

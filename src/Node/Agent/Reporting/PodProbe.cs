@@ -10,6 +10,7 @@ namespace MiniKube.Node.Agent.Reporting;
 /// its packets take the same routes, tunnels and firewall rules. It needs neither an image nor the API.</summary>
 internal sealed class PodProbe : IAsyncDisposable
 {
+    /// <summary>The proxy's <c>PolicyGuard</c> knows this name too.</summary>
     private const string Link = "vethmkprobe";
     private const int Headers = 28;
     private const int SmallPayload = 16;

@@ -14,6 +14,10 @@ internal sealed class PolicyGuard(IReadOnlyList<IpFamily> families, ICommandRunn
     private const string Table = "inet mk-policy-guard";
     private const string Mark = PolicyRules.SeenMark;
 
+    /// <summary>The link of the agent's probe for <c>mk doctor</c>. The agent exempts it from the policies, so its packets lack the mark.
+    /// </summary>
+    private const string ProbeLink = "vethmkprobe";
+
     private OwnedTable? _table;
     private bool _hasFailed;
 
@@ -68,6 +72,8 @@ internal sealed class PolicyGuard(IReadOnlyList<IpFamily> families, ICommandRunn
         // This chain directly follows the table mangle of iptables, and clears the mark so that no other program sees it.
         yield return $"add chain {Table} forward {{ type filter hook forward priority -149; }}";
         yield return $"add rule {Table} forward meta mark & {Mark} != 0 meta mark set meta mark ^ {Mark} accept";
+        yield return $"add rule {Table} forward iifname \"{ProbeLink}\" accept";
+        yield return $"add rule {Table} forward oifname \"{ProbeLink}\" accept";
         yield return $"add rule {Table} forward {ofCluster} iifname \"veth*\" goto unseen";
         yield return $"add rule {Table} forward {ofCluster} oifname \"veth*\" goto unseen";
 
