@@ -50,6 +50,7 @@ build_deb() { # architecture, folder
   link "../lib/$name/mk" "$tree/usr/bin/mk"
   link "../../../lib/$name/examples" "$share/doc/$name/examples"
   link "../../../lib/$name/docs" "$share/doc/$name/docs"
+  link "../../../lib/$name/CHANGELOG.md" "$share/doc/$name/CHANGELOG.md"
   install -D -m 644 "$2/completions/mk.bash" "$share/bash-completion/completions/mk"
   install -D -m 644 "$2/completions/_mk" "$share/zsh/vendor-completions/_mk"
   install -D -m 644 "$2/completions/mk.fish" "$share/fish/vendor_completions.d/mk.fish"

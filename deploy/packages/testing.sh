@@ -110,7 +110,7 @@ build_testing() {
   else
     libraries_of "$host_build/$host.deps.json" | grep -viE "$unused_libraries" | add_notices "$tree/licenses"
   fi
-  cp -r "$root/docs" "$library/Package/README.md" "$tree"
+  cp -r "$root/docs" "$root/CHANGELOG.md" "$library/Package/README.md" "$tree"
   rm "$tree/docs/learn/killed-leader.gif" # only the repository's README shows it
   install -Dm644 -t "$tree/buildTransitive/net8.0" "$library/Package/MiniKube.Testing.targets"
   quietly dotnet pack "$library" --artifacts-path "$work/library" --output "$work" -nologo -v:quiet -nodeReuse:false \

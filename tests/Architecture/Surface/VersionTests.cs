@@ -29,13 +29,13 @@ public sealed partial class VersionTests
     }
 
     [Fact]
-    public void The_upgrade_steps_have_this_version_and_otherwise_only_recorded_ones()
+    public void The_changelog_has_this_version_and_otherwise_only_recorded_ones()
     {
-        var page = File.ReadAllText(PathOf("docs/reference/upgrade-steps.md"));
-        var described = UpgradeHeading().Matches(page).Select(heading => heading.Groups[1].Value).ToList();
+        var changelog = File.ReadAllText(PathOf("CHANGELOG.md"));
+        var described = VersionHeading().Matches(changelog).Select(heading => heading.Groups[1].Value).ToList();
         var unrecorded = described.Except(Releases.Select(release => release[0])).Except([$"{Current}"]);
 
-        Assert.True(described.Contains($"{Current}"), $"docs/reference/upgrade-steps.md needs the section \"Upgrading to {Current}\"");
+        Assert.True(described.Contains($"{Current}"), $"CHANGELOG.md needs the section \"## {Current}\"");
         LinkTests.AssertNone(unrecorded.Select(version => $"{version} has no record; {Advice}"));
     }
 
@@ -45,6 +45,6 @@ public sealed partial class VersionTests
 
     private static string PathOf(string file) => Path.Combine(Repository.Root, file);
 
-    [GeneratedRegex(@"^## Upgrading to (\S+)$", RegexOptions.Multiline)]
-    private static partial Regex UpgradeHeading();
+    [GeneratedRegex(@"^## (\S+)$", RegexOptions.Multiline)]
+    private static partial Regex VersionHeading();
 }
