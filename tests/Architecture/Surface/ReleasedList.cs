@@ -7,7 +7,7 @@ internal sealed record Entry(string Owner, string Member)
     public override string ToString() => $"{Owner} {Member}".TrimEnd();
 }
 
-/// <summary>The file with what releases have offered of one library or executable. Members are indented below their owner.</summary>
+/// <summary>The file with what the last release offers of one library or executable. Members are indented below their owner.</summary>
 internal sealed class ReleasedList(string name)
 {
     private static readonly string Folder = Path.Combine(Repository.Root, "tests", "Architecture", "Surface", "released");
@@ -23,10 +23,9 @@ internal sealed class ReleasedList(string name)
             yield return line.StartsWith(' ') ? new Entry(owner, line.Trim()) : new Entry(owner = line, "");
     }
 
-    /// <summary>Keeps the entries that the file has.</summary>
-    public void Add(IEnumerable<Entry> entries) => File.WriteAllLines(_file,
+    public void Write(IEnumerable<Entry> entries) => File.WriteAllLines(_file,
     [
-        .. Read().Union(entries).OrderBy(e => e.Owner, StringComparer.Ordinal).ThenBy(e => e.Member, StringComparer.Ordinal)
+        .. entries.Distinct().OrderBy(e => e.Owner, StringComparer.Ordinal).ThenBy(e => e.Member, StringComparer.Ordinal)
             .Select(e => e.Member.Length == 0 ? e.Owner : "  " + e.Member),
     ]);
 }

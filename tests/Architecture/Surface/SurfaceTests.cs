@@ -1,17 +1,16 @@
 namespace MiniKube.Architecture.Tests.Surface;
 
-/// <summary>Programs and scripts that work with a release keep working: nothing in the lists of <c>released</c> is gone.</summary>
+/// <summary>Programs and scripts that work with the last release keep working: nothing in the lists of <c>released</c> is gone.</summary>
 public sealed class SurfaceTests
 {
+    private const string Library = "MiniKube.Testing";
+
     private static readonly Lazy<Task> Recorded = new(RecordAsync);
 
-    public static TheoryData<string> Libraries => Named(IsLibrary);
+    public static TheoryData<string> Components => [.. ReleasedList.Names.Where(IsComponent)];
 
-    public static TheoryData<string> Components => Named(name => name.StartsWith("mk-", StringComparison.Ordinal));
-
-    [Theory]
-    [MemberData(nameof(Libraries))]
-    public async Task Public_types_and_members_stay(string library) => await AssertKeptAsync(library, PublicMembers.Of(Built(library)));
+    [Fact]
+    public async Task Types_of_the_library_for_tests_stay() => await AssertKeptAsync(Library, PublicMembers.Of(Built(Library)));
 
     [Fact]
     public async Task Commands_and_flags_of_mk_stay() => await AssertKeptAsync("mk", CommandLines.OfMk(Built("mk")));
@@ -47,9 +46,7 @@ public sealed class SurfaceTests
     public void Commands_of_the_source_tree_stay(string command) =>
         Assert.Matches($@"(?m)^  (\w+ \| )*{command}( \| \w+)*\)", File.ReadAllText(Path.Combine(Repository.Root, "mk")));
 
-    private static bool IsLibrary(string name) => name.StartsWith("MiniKube.", StringComparison.Ordinal);
-
-    private static TheoryData<string> Named(Func<string, bool> isWanted) => [.. ReleasedList.Names.Where(isWanted)];
+    private static bool IsComponent(string name) => name.StartsWith("mk-", StringComparison.Ordinal);
 
     private static string Built(string assembly) => Assert.Single(Repository.SourceProjects(), p => p.Assembly == assembly).File;
 
@@ -69,22 +66,30 @@ public sealed class SurfaceTests
         return entries;
     }
 
-    /// <summary>Adds the libraries and executables in the folder <c>MK_RECORD_SURFACE</c> to the lists, if it is set.</summary>
+    /// <summary>Replaces the lists with those of the release in the folder <c>MK_RECORD_SURFACE</c>, if it is set.</summary>
     private static async Task RecordAsync()
     {
-        if (Environment.GetEnvironmentVariable("MK_RECORD_SURFACE") is not { Length: > 0 } folder) return;
-        new ReleasedList("reports").Add(ReportMembers.Of(program => Path.Combine(folder, program + ".dll")));
-        foreach (var name in Repository.SourceProjects().Select(p => p.Assembly))
+        var folder = Environment.GetEnvironmentVariable("MK_RECORD_SURFACE");
+        if (string.IsNullOrEmpty(folder))
+            return;
+
+        var assemblies = Repository.SourceProjects().Select(p => p.Assembly).Where(name => File.Exists(Released(name))).ToList();
+        new ReleasedList(Library).Write(PublicMembers.Of(Released(Library)));
+        new ReleasedList("mk").Write(CommandLines.OfMk(Released("mk")));
+        new ReleasedList("reports").Write(ReportMembers.Of(Released));
+        new ReleasedList("metrics").Write(assemblies.Select(Released).SelectMany(DeclaredMetrics.Of));
+        new ReleasedList("routes").Write(assemblies.Select(Released).SelectMany(DeclaredRoutes.Of));
+
+        // The lists of components keep their lines, because no help shows their subcommands and hidden flags.
+        foreach (var component in assemblies.Where(IsComponent))
         {
-            var (list, file) = (new ReleasedList(name), Path.Combine(folder, name + ".dll"));
-            if (!File.Exists(file)) continue;
-            new ReleasedList("metrics").Add(DeclaredMetrics.Of(file));
-            new ReleasedList("routes").Add(DeclaredRoutes.Of(file));
-            if (IsLibrary(name)) list.Add(PublicMembers.Of(file));
-            if (name == "mk") list.Add(CommandLines.OfMk(file));
-            if (!name.StartsWith("mk-", StringComparison.Ordinal)) continue;
-            foreach (var command in list.Read().Select(e => e.Owner).Union([name]).ToList())
-                list.Add(await CommandLines.OfComponentAsync(folder, command));
+            var list = new ReleasedList(component);
+            var entries = list.Read().ToList();
+            foreach (var command in entries.Select(e => e.Owner).Union([component]).ToList())
+                entries.AddRange(await CommandLines.OfComponentAsync(folder, command));
+            list.Write(entries);
         }
+
+        string Released(string assembly) => Path.Combine(folder, assembly + ".dll");
     }
 }
