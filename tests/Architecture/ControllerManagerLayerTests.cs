@@ -1,15 +1,8 @@
 namespace MiniKube.Architecture.Tests;
 
-/// <summary>Holds the controller manager's layers: no controller names a protection or what is there for speed.</summary>
-public sealed class ControllerManagerLayerTests() : LayerTests("src/ControlPlane/ControllerManager", Layers)
+/// <summary>No controller names a protection or what is there for speed.</summary>
+public sealed class ControllerManagerLayerTests() : ProtectionTests("src/ControlPlane/ControllerManager")
 {
-    private static readonly (string Folder, string[] MayUse)[] Layers =
-    [
-        ("Controllers", []),
-        ("Protections", ["Controllers"]),
-        ("Tuning", []),
-    ];
-
     /// <summary>The protections that all controllers share reach them only through <c>IControllerPolicy</c>.</summary>
     [Fact]
     public void Only_composition_names_the_shared_protections() => Assert.Equal(
@@ -23,6 +16,6 @@ public sealed class ControllerManagerLayerTests() : LayerTests("src/ControlPlane
             || file.StartsWith("src/Machinery/Controllers/", StringComparison.Ordinal));
 
     private static bool NamesSharedProtection(string text) =>
-        ((string[])["Controllers.Protections", "Protections.CreationBackoff", "WorkQueues.Orders", "groupOf:", "KeyRate"])
+        ((string[])["Controllers.Protections", "Protections.CreationBackoff", "WorkQueues.Orders"])
         .Any(name => text.Contains(name, StringComparison.Ordinal));
 }

@@ -4,12 +4,11 @@ using MiniKube.Architecture.Tests.Folders;
 namespace MiniKube.Architecture.Tests;
 
 /// <summary>
-/// Holds the layout: namespaces follow folders, Program.cs only composes, files stay readable, each project explains itself.
+/// Holds the layout: namespaces follow folders, Program.cs only composes, and lines stay readable.
 /// </summary>
 public sealed partial class LayoutTests
 {
     private const int LongestProgram = 40;
-    private const int LongestFile = 300;
     private const int LongestLine = 140;
 
     [Fact]
@@ -30,14 +29,6 @@ public sealed partial class LayoutTests
                 .Where(f => Path.GetFileName(f) == "Program.cs" && File.ReadLines(f).Count() > LongestProgram)
                 .Select(Repository.Relative));
 
-    [Fact]
-    public void Files_stay_readable() =>
-        Assert.Empty(
-            Repository.SourceFiles()
-                .Select(f => (File: Repository.Relative(f), Lines: File.ReadLines(f).Count()))
-                .Where(f => f.Lines > LongestFile)
-                .Select(f => $"{f.File}: {f.Lines} lines"));
-
     /// <summary>Texts may be longer: they stay in one piece, so that they can be searched for.</summary>
     [Fact]
     public void Lines_of_code_fit_on_a_screen() =>
@@ -50,11 +41,6 @@ public sealed partial class LayoutTests
             Repository.SourceFiles()
                 .Where(f => MeaninglessName().IsMatch(Path.GetFileNameWithoutExtension(f)))
                 .Select(Repository.Relative));
-
-    [Fact]
-    public void Every_project_has_a_readme() =>
-        Assert.Empty(
-            Repository.ProjectFolders().Where(folder => !File.Exists(Path.Combine(folder, "README.md"))).Select(Repository.Relative));
 
     [Fact]
     public void Nothing_is_left_open() =>

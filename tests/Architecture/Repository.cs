@@ -22,11 +22,6 @@ internal static class Repository
         }
     }
 
-    /// <summary>The folder of every project, of the tests too.</summary>
-    public static IEnumerable<string> ProjectFolders() => new[] { "src", "tests" }
-        .SelectMany(top => Directory.EnumerateFiles(Path.Combine(Root, top), "*.csproj", SearchOption.AllDirectories))
-        .Select(project => Path.GetDirectoryName(project)!).Order(StringComparer.Ordinal);
-
     public static IEnumerable<string> SourceFiles() =>
         Directory.EnumerateFiles(Path.Combine(Root, "src"), "*.cs", SearchOption.AllDirectories).Order(StringComparer.Ordinal);
 
