@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Client.WorkQueues;
 /// <summary>Keys that wait to be processed. A key is in the queue at most once and is processed by at most one worker. If it is added while
 /// a worker has it, it returns to the queue after <see cref="Done"/>. An <see cref="IQueueOrder{TKey}"/> decides which key is next.
 /// </summary>
-public sealed partial class WorkQueue<TKey>
+public sealed class WorkQueue<TKey>
     where TKey : notnull
 {
     private readonly Lock _gate = new();

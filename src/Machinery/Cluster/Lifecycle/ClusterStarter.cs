@@ -173,7 +173,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     /// </summary>
     private Task StopOutdatedAsync(ClusterSpec saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
         .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode)
-            || Layout.Component.Differs(p.Spec.Kind, saved, _spec)
+            || Component.Differs(p.Spec.Kind, saved, _spec)
             || (ClusterLayout.HasTenancy(p.Spec.Kind) && saved.MultiTenant != _spec.MultiTenant)
             || (p.Spec.Kind is ProcessKind.Proxy or ProcessKind.CloudControllerManager
                 && Array.Exists([OptionalParts.Proxy, OptionalParts.LoadBalancer], p => saved.IsDisabled(p) != _spec.IsDisabled(p)))

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
@@ -11,7 +12,7 @@ public sealed class FlagChange(LocalCluster wanted, ClusterSpec? saved, Progress
 
     public bool IsEmpty => !Changed.Any();
 
-    private IEnumerable<Layout.Component> Changed => Layout.Component.All.Where(c => c.Differs(_previous, wanted.Spec));
+    private IEnumerable<Component> Changed => Component.All.Where(c => c.Differs(_previous, wanted.Spec));
 
     /// <summary>Has each program parse its new flags. Changes nothing.</summary>
     /// <exception cref="ClusterException">A flag is unknown, a value has the wrong form, or the component does not run here.</exception>
@@ -52,7 +53,7 @@ public sealed class FlagChange(LocalCluster wanted, ClusterSpec? saved, Progress
 
     /// <summary>Stops the processes whose flags change.</summary>
     public Task StopAsync(CancellationToken cancellationToken) => Task.WhenAll(
-        wanted.Processes.Where(p => Layout.Component.Differs(p.Spec.Kind, _previous, wanted.Spec))
+        wanted.Processes.Where(p => Component.Differs(p.Spec.Kind, _previous, wanted.Spec))
             .Select(p => p.StopAsync(cancellationToken)));
 
     private async Task<string> UndoAsync(Func<LocalCluster, Task> start, CancellationToken cancellationToken)

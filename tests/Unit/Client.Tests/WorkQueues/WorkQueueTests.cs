@@ -258,25 +258,6 @@ public sealed class WorkQueueTests
         Assert.Equal(then, await next);
     }
 
-    [Fact]
-    public async Task The_obsolete_constructor_still_applies_turns_and_a_rate()
-    {
-        var time = new FakeTimeProvider();
-#pragma warning disable CS0618
-        var queue = new WorkQueue<string>(time, groupOf: key => key[..1], rate: new KeyRate(Burst: 1, TimeSpan.FromSeconds(1)));
-        foreach (var key in "a1 a2 b1".Split(' ')) queue.Add(key);
-        Assert.Equal(2, queue.CountOf("a"));
-#pragma warning restore CS0618
-        foreach (var key in "a1 b1 a2".Split(' ')) Assert.Equal(key, await queue.GetAsync(None));
-
-        queue.Done("a1");
-        queue.Add("a1");
-        var next = queue.GetAsync(None).AsTask();
-        Assert.False(next.IsCompleted);
-        time.Advance(TimeSpan.FromSeconds(2));
-        Assert.Equal("a1", await next);
-    }
-
     private static WorkQueue<string> ByFirstLetter()
     {
         var time = new FakeTimeProvider();

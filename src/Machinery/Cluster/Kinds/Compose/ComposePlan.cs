@@ -24,7 +24,7 @@ internal sealed class ComposePlan(ClusterSpec spec) : LocalPlan(spec)
     /// <summary>The profile decides which containers there are, and the certificates contain their addresses.</summary>
     public override void RequireCompatible(ClusterSpec other)
     {
-        if (Layout.Component.All.FirstOrDefault(c => c.Differs(Spec, other)) is { } component)
+        if (Component.All.FirstOrDefault(c => c.Differs(Spec, other)) is { } component)
             throw new ClusterException($"{component.Option}, --node-cpu and --node-memory cannot be changed in a cluster in containers");
         other = other with { MultiTenant = Spec.MultiTenant };
         if (other with { ConsolePort = Spec.ConsolePort, RegistryMirrors = Spec.RegistryMirrors, Disabled = Spec.Disabled } != Spec)
