@@ -82,7 +82,6 @@ spec:
       - name: dns
         image: $(IMAGE)
         command: [mk-dns, --cluster-domain=cluster.local]
-        # Not a flag, because a machine that still has version 0.1.0 would refuse it.
         env: [{name: MK_DNS_MULTI_TENANT, value: "$(MULTI_TENANT)"}]
         ports:
         - {name: dns, containerPort: 53, protocol: UDP}

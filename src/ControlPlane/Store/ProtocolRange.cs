@@ -11,25 +11,22 @@ namespace MiniKube.ControlPlane.Store;
 /// <param name="Highest">At least <paramref name="Lowest"/>.</param>
 public sealed record ProtocolRange(int Lowest, int Highest)
 {
-    /// <summary>The first version in which members exchange hashes of their keys.</summary>
-    public const int WithHashes = 2;
-
     /// <summary>The versions that this release supports.</summary>
-    public static ProtocolRange Release { get; } = new(1, WithHashes);
+    public static ProtocolRange Release { get; } = new(2, 2);
 
-    /// <summary>The range in a peer's message. A peer from before there were versions supports the first one.</summary>
-    public static ProtocolRange Of(uint lowest, uint highest) =>
-        highest == 0 ? new ProtocolRange(1, 1) : new ProtocolRange((int)lowest, (int)highest);
+    /// <summary>The range in a peer's message.</summary>
+    public static ProtocolRange Of(uint lowest, uint highest) => new((int)lowest, (int)highest);
 
     public static ProtocolRange Of(PeerHello hello) => Of(hello.LowestProtocol, hello.HighestProtocol);
 
-    /// <summary>Parses 2 or 1-2. Returns null if the text is invalid or this release does not support the versions.</summary>
+    /// <summary>Parses 2 or 2-3, and keeps the versions that this release supports. Null if the text is invalid, or none is left.</summary>
     public static ProtocolRange? Parse(string text)
     {
         var parts = text.Split('-');
         if (parts.Length > 2 || !int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var lowest)) return null;
         if (!int.TryParse(parts[^1], NumberStyles.None, CultureInfo.InvariantCulture, out var highest)) return null;
-        return lowest >= Release.Lowest && highest <= Release.Highest && lowest <= highest ? new ProtocolRange(lowest, highest) : null;
+        var supported = new ProtocolRange(Math.Max(lowest, Release.Lowest), Math.Min(highest, Release.Highest));
+        return supported.Lowest <= supported.Highest ? supported : null;
     }
 
     /// <summary>The highest version that both support; null if there is none.</summary>

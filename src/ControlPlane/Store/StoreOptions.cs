@@ -118,7 +118,7 @@ public sealed record StoreOptions
     public string FeatureGates { get; init; } = "";
 
     [Flag("peer-protocol",
-        "Versions of the peer protocol to use, such as 1 or 1-2; restrict them before a downgrade, or to keep older members out.")]
+        "Versions of the peer protocol to use, such as 2; restrict them before a downgrade, or to keep older members out.")]
     public string PeerProtocol { get; init; } = ProtocolRange.Release.ToString();
 
     [Flag("metrics", "Level of detail for exported metrics: basic, or extensive to include histograms.")]

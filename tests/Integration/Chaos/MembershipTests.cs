@@ -28,11 +28,9 @@ public sealed class MembershipTests(ITestOutputHelper output)
                 cluster.Restart(member);
                 await member.WaitUntilAnsweringAsync();
                 recorder.Note($"{member.Name} answers again, as a newer release");
-                if (member != cluster.All[^1]) Assert.Equal("1", await member.ClusterProtocolAsync());
             }
 
             foreach (var member in cluster.All) await member.WaitUntilSpokenAsync("2");
-            recorder.Note("all speak the newer protocol");
 
             var membership = new Membership(cluster);
             foreach (var member in cluster.All)

@@ -65,7 +65,7 @@ public sealed class KubeadmFlagsTests : IDisposable
     [InlineData("--feature-gates=Magic=true", "--feature-gates: unrecognized feature gate: Magic")]
     [InlineData("--feature-gates=LeaseCheckpoint=true,CompactHashCheck=true",
         "--feature-gates: CompactHashCheck=true is not supported: use --corrupt-check-time, which can compare any revision")]
-    [InlineData("--peer-protocol=7", "--peer-protocol 7 is not within 1-2")]
+    [InlineData("--peer-protocol=1", "--peer-protocol 1 has no version that this release supports (2)")]
     public async Task What_is_not_supported_is_refused_by_name(string flag, string words)
     {
         var result = await Tool.RunAsync(OurMember.Binary, [flag]);

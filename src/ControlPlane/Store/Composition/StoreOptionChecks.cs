@@ -21,7 +21,7 @@ public static class StoreOptionChecks
         if (o.Metrics is not ("basic" or "extensive")) return $"--metrics must be basic or extensive, not {o.Metrics}";
         if (FeatureGates.Parse(o.FeatureGates).Wrong is { } gate) return gate;
         if (ProtocolRange.Parse(o.PeerProtocol) is null)
-            return $"--peer-protocol {o.PeerProtocol} is not within {ProtocolRange.Release}";
+            return $"--peer-protocol {o.PeerProtocol} has no version that this release supports ({ProtocolRange.Release})";
         if (o.AutoCompactionMode is not ("periodic" or "revision")) return $"unsupported compaction mode {o.AutoCompactionMode}";
         if (AutoCompaction.Retention(o.AutoCompactionRetention, o.AutoCompactionMode == "revision") is null)
             return $"--auto-compaction-retention {o.AutoCompactionRetention} is not valid in the mode {o.AutoCompactionMode}";

@@ -29,9 +29,6 @@ internal sealed class NetworkCuts(LocalCluster cluster)
         if (from is not null && from.Spec.NetworkNamespace != process.Spec.NetworkNamespace)
             throw new ClusterException(
                 $"{cut.Target} and {cut.From} are in different networks, so they can only be cut off from everything, without --from");
-        foreach (var end in new[] { process, from }.OfType<ClusterProcess>())
-            if (end.Find() is { } running && !TrafficGroup.IsIn(running.Pid, end.Spec))
-                throw new ClusterException($"{end.Name} was started by an older mk; restart it first: mk stop {end.Name} && mk start {end.Name}");
     }
 
     /// <summary>Replaces the cuts of one moment by those of another.</summary>

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Cluster.Joining;
 /// <summary>The annotations of a Node that say how its pods are reached. All proxies read them, so both ends of a path agree.</summary>
 public static class NodePodNetwork
 {
-    /// <summary>The cluster's <c>--pod-network</c>, as the machine's agent knows it. A machine of an earlier release has none.</summary>
+    /// <summary>The cluster's <c>--pod-network</c>, as the machine's agent knows it.</summary>
     public const string ModeKey = "mk.dev/pod-network";
 
     /// <summary>Has the value <see cref="Dropped"/> if the machine's network is known to drop packets with the addresses of pods.</summary>

@@ -51,10 +51,9 @@ public sealed class PodNetworkSetup(LocalCluster cluster, Progress progress, Tim
         if (!_machine.HasPodNetwork) return;
         await ClusterRecord.PublishAsync(admin, before with { PodNetwork = _machine.PodNetwork }, cancellationToken).ConfigureAwait(false);
         var nodes = await WaitForAgentsAsync(cancellationToken).ConfigureAwait(false);
-        var follows = nodes.ToLookup(node => NodePodNetwork.ModeOf(node) is not null, node => node.Name);
         try
         {
-            await SearchAsync(admin, nodes, [.. follows[true]], TestsAfterChange,
+            await SearchAsync(admin, nodes, [.. nodes.Select(node => node.Name)], TestsAfterChange,
                 $"Then repeat this command; the pod network stays {before.PodNetwork}", cancellationToken).ConfigureAwait(false);
         }
         catch (ClusterException e) when (before.PodNetwork == _machine.PodNetwork)
@@ -67,9 +66,6 @@ public sealed class PodNetworkSetup(LocalCluster cluster, Progress progress, Tim
             await ClusterRecord.PublishAsync(admin, before, cancellationToken).ConfigureAwait(false);
             throw;
         }
-
-        foreach (var name in follows[false])
-            progress.Lacks(Step, $"{name} runs an earlier release, which does not follow by itself; upgrade it, and repeat this command");
     }
 
     /// <summary>What one machine has found holds for its subnet, also while the others there are down.</summary>

@@ -48,7 +48,7 @@ internal sealed class PodPathSearch(string self, Func<CancellationToken, Task<Po
     /// fails the command, and needs more evidence.</summary>
     private const int TestsForFault = 2, TestsForBlockedTunnel = 4;
 
-    /// <summary>A proxy of an earlier release needs up to 15 seconds to follow another one into the tunnel.</summary>
+    /// <summary>A proxy can need 15 seconds to follow another one into the tunnel.</summary>
     private const int MaxTests = 15;
 
     /// <summary>The machines whose links are judged, and whose Nodes may be marked.</summary>

@@ -23,10 +23,6 @@ internal static class BridgeNetwork
     /// <summary>Creates or repairs what is missing. Returns how many namespaces were created.</summary>
     public static async Task<int> EnsureAsync(ClusterSpec spec, Progress progress, CancellationToken cancellationToken)
     {
-        var mac = PhysicalAddress.Parse(BridgeScripts.Mac(spec.Network.ControlPlane));
-        if (FindMachineDevice() is { } device && !device.GetPhysicalAddress().Equals(mac))
-            throw new ClusterException("the network was created by an older version; run `mk down` first, which keeps the data");
-
         var before = Namespaces();
         (await RunAsync(BridgeScripts.Switch, cancellationToken).ConfigureAwait(false)).Require();
         // This is repeated when the nodes have pod networks, and a failure is reported then.

@@ -16,23 +16,6 @@ internal static class TrafficGroup
 
     public static string Of(ProcessSpec process) => Number(process).ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Whether a running process has the group. A process that older programs started has not.</summary>
-    public static bool IsIn(int pid, ProcessSpec process)
-    {
-        try
-        {
-            return File.ReadLines($"/proc/{pid}/status")
-                .First(l => l.StartsWith("Groups:", StringComparison.Ordinal))
-                .Split([' ', '\t'])
-                .Contains(Of(process));
-        }
-        catch (IOException)
-        {
-            // It has just ended.
-            return true;
-        }
-    }
-
     public static int Number(ProcessSpec process)
     {
         var digits = process.Name[(process.Name.LastIndexOf('-') + 1)..];

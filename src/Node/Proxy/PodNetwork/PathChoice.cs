@@ -11,7 +11,7 @@ internal readonly record struct PathChoice(bool IsPublished, bool Requests)
     public static PathChoice Between(TunnelEnd self, TunnelEnd peer, bool areNeighbors, string flag)
     {
         var isPublished = self.NeedsTunnel || peer.NeedsTunnel;
-        // A machine of an earlier release neither writes nor reads the annotations.
+        // A Node has no annotations until its agent has written them.
         return new PathChoice(isPublished,
             !areNeighbors || (self.PodNetwork is null && flag == "vxlan") || (isPublished && peer.PodNetwork is null));
     }

@@ -114,7 +114,12 @@ public sealed class GrpcPeersTests : IDisposable
         PeerRefusedException tooNew =
             await Assert.ThrowsAsync<PeerRefusedException>(
                 () => PeerStream.OpenAsync(new Uri(Url(1)), known, hello, CancellationToken.None));
-        Assert.EndsWith("supports peer protocol 8-9, this member 1-2: store-2 is too new", tooNew.Message, StringComparison.Ordinal);
+        Assert.EndsWith("supports peer protocol 8-9, this member 2: store-2 is too new", tooNew.Message, StringComparison.Ordinal);
+        hello.Hello = new PeerHello { ClusterId = cluster.Hosts[1].ClusterId, MemberId = 2, LowestProtocol = 1, HighestProtocol = 1 };
+        PeerRefusedException tooOld =
+            await Assert.ThrowsAsync<PeerRefusedException>(
+                () => PeerStream.OpenAsync(new Uri(Url(1)), known, hello, CancellationToken.None));
+        Assert.EndsWith("supports peer protocol 1, this member 2: store-2 is too old", tooOld.Message, StringComparison.Ordinal);
         hello.Hello = new PeerHello { ClusterId = cluster.Hosts[1].ClusterId, MemberId = 2, Version = new string('x', 1 << 20) };
         await Assert.ThrowsAnyAsync<IOException>(() => PeerStream.OpenAsync(new Uri(Url(1)), known, hello, CancellationToken.None));
         await Assert.ThrowsAnyAsync<Exception>(

@@ -7,10 +7,10 @@ public sealed record StoreProgram(string Name, string File, params string[] Flag
 {
     public static StoreProgram Ours { get; } = new("ours", TestedPrograms.PathOf("mk-store"));
 
-    /// <summary>An older release: the program in MK_OLDER_STORE, or this one with the older peer protocol.</summary>
+    /// <summary>What upgrade tests begin with: the program in MK_OLDER_STORE, or else this one.</summary>
     public static StoreProgram Older { get; } = Environment.GetEnvironmentVariable("MK_OLDER_STORE") is { Length: > 0 } file
         ? new("older", file)
-        : new("older", Ours.File, "--peer-protocol=1");
+        : Ours;
 
     /// <summary>Debian's.</summary>
     public static StoreProgram Etcd { get; } = new("etcd", "etcd") { LosesDeletionsAtCompaction = true };

@@ -5,18 +5,16 @@ namespace MiniKube.Store.Tests.Consensus;
 public sealed class ProtocolRangeTests
 {
     [Theory]
-    [InlineData("1", 1, 1)]
-    [InlineData("1-2", 1, 2)]
-    [InlineData("2", 2, 2)]
-    public void Supported_versions_are_parsed(string text, int lowest, int highest)
-    {
-        Assert.Equal(new ProtocolRange(lowest, highest), ProtocolRange.Parse(text));
-        Assert.Equal(text, new ProtocolRange(lowest, highest).ToString());
-    }
+    [InlineData("1-2")]
+    [InlineData("2")]
+    [InlineData("2-3")]
+    public void Only_the_supported_versions_of_a_range_are_used(string text) =>
+        Assert.Equal(new ProtocolRange(2, 2), ProtocolRange.Parse(text));
 
     [Theory]
     [InlineData("")]
     [InlineData("0")]
+    [InlineData("1")]
     [InlineData("3")]
     [InlineData("2-1")]
     [InlineData("1-2-3")]
@@ -28,7 +26,7 @@ public sealed class ProtocolRangeTests
     public void The_highest_common_version_is_used()
     {
         Assert.Equal(2, new ProtocolRange(1, 2).Common(new ProtocolRange(2, 5)));
-        Assert.Equal(1, new ProtocolRange(1, 2).Common(ProtocolRange.Of(0, 0)));
+        Assert.Equal(2, ProtocolRange.Release.Common(new ProtocolRange(1, 2)));
         Assert.Null(new ProtocolRange(1, 2).Common(new ProtocolRange(3, 4)));
         Assert.Null(new ProtocolRange(2, 3).Refuse("b", new ProtocolRange(1, 2)));
         Assert.Equal(

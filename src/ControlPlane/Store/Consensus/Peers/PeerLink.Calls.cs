@@ -11,8 +11,7 @@ internal sealed partial class PeerLink
     /// <summary>See <see cref="IPeerTransport.HashAsync"/>.</summary>
     public async Task<HistoryHash?> HashAsync(long revision, CancellationToken cancellationToken)
     {
-        if (_channel is not { } channel || !_isConnected || Protocol?.Common(_options.Protocol) is not >= ProtocolRange.WithHashes)
-            return null;
+        if (_channel is not { } channel || !_isConnected) return null;
         try
         {
             HashHistoryAnswer answer = await new Peer.PeerClient(channel)

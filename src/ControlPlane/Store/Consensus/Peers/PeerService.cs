@@ -88,11 +88,8 @@ internal sealed class PeerService(
         }
     }
 
-    /// <exception cref="RpcException">The configured versions of the peer protocol do not include this call.</exception>
     public override async Task<HashHistoryAnswer> HashHistory(HashHistoryRequest request, ServerCallContext context)
     {
-        if (options.Protocol.Highest < ProtocolRange.WithHashes)
-            throw new RpcException(new Status(StatusCode.Unimplemented, "requires peer protocol 2"));
         var answer = new HashHistoryAnswer();
         if (await reports.HashAsync(request.Revision, context.CancellationToken) is { } hash)
             answer.Hash = new HistoryHashRecord

@@ -15,8 +15,6 @@ internal class LocalNodes(LocalCluster cluster) : HostNodes(cluster)
 
     public override async Task CreateAsync(Progress progress, CancellationToken cancellationToken)
     {
-        if (Cluster.Processes.Any(p => p.Spec.Kind == ProcessKind.Containerd && p.IsRunning && !NodeMounts.Exists(p.Spec.Node)))
-            throw new ClusterException("the nodes were started by an older version; run `mk down` first, which keeps the data");
         var (network, isRunning) = (new NetworkSetup(Cluster.Spec, progress), Cluster.Processes.Any(p => p.IsRunning));
         await progress.StepAsync("network", () => network.RunAsync(isRunning, cancellationToken), ClusterStarter.Created("namespace"))
             .ConfigureAwait(false);
