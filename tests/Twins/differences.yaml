@@ -234,11 +234,6 @@
   minikube: The node's name is added if the file lacks it.
   gains: Whoever runs a program that resolves its own host name on a node of `mk up`.
 - component: kubelet
-  name: accepted-by-earlier-releases
-  kubernetes: A `tcpSocket` hook always fails. A container does not start if its `configMapKeyRef` names binary data, or its `subPathExpr` an empty variable. A space in the query of an HTTP probe or hook is sent as it is, and the server answers 400.
-  minikube: The hook connects, and the container starts. The space is sent as `%20`.
-  gains: Whoever upgrades MiniKube with such a pod. It keeps running, and keeps its data.
-- component: kubelet
   name: resources-from-cgroup
   kubernetes: A pod's `status.resources` comes from its cgroup and its last status. With cgroup v1, no memory limit shows as 9007199254740988Ki. A pod that has ended can show the values of a cgroup that is being removed. After a resize, the memory request stays the old one, and an extra ResizeCompleted event can name the old resources.
   minikube: A pod reports the resources that it was given.

@@ -28,16 +28,18 @@ public sealed class HookRunner(Probers probers, TimeProvider time)
     {
         if (hook.Exec is { } exec) return await ExecAsync(target, exec.Command ?? [], timeout, cancellationToken);
         if (hook.HttpGet is { } http) return await GetAsync(target, http, timeout, cancellationToken);
-        if (hook.TcpSocket is { } tcp)
-        {
-            // Unlike Kubernetes, which fails such a hook. Pods of earlier releases rely on it.
-            var outcome = await new TcpProber().ProbeAsync(target, new Probe { TcpSocket = tcp }, timeout, cancellationToken);
-            return outcome.Verdict == ProbeVerdict.Success ? null : outcome.Output;
-        }
-
+        if (hook.TcpSocket is { } tcp) return InvalidHandler(tcp);
         if (hook.Sleep is { } sleep)
             await Task.Delay(TimeArithmetic.WaitOfSeconds(Math.Min(sleep.Seconds, (long)timeout.TotalSeconds)), time, cancellationToken);
         return null;
+    }
+
+    /// <summary>The API accepts a <c>tcpSocket</c> hook, but Kubernetes cannot run one. The text is how Go prints the handler.</summary>
+    private static string InvalidHandler(TCPSocketAction tcp)
+    {
+        var port = tcp.Port.Text is null ? $"0 {tcp.Port} " : $"1 0 {tcp.Port}";
+        return "Cannot run handler: invalid handler: &LifecycleHandler{Exec:nil,HTTPGet:nil,"
+            + $"TCPSocket:&TCPSocketAction{{Port:{{{port}}},Host:{tcp.Host},}},Sleep:nil,}}";
     }
 
     private async Task<string?> ExecAsync(ProbeTarget target, IReadOnlyList<string> command, TimeSpan timeout,

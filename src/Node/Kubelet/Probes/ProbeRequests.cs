@@ -71,8 +71,7 @@ internal static partial class ProbeRequests
         // A text that is not a URL is taken for a path, including its question mark.
         if (text.Any(char.IsControl) || BadEscape().IsMatch(path)) (path, query) = (Escape(text, "$&+,/:;=@"), "");
         else if (!ValidPath().IsMatch(path)) path = Escape(Uri.UnescapeDataString(path), "$&+,/:;=@");
-        // Unlike Kubernetes, a space in the query is escaped, because servers answer such a request with 400.
-        return (path.StartsWith('/') ? path : "/" + path) + Escape(query, "!\"$%&'()*+,/:;<=>?@[\\]^`{|}");
+        return (path.StartsWith('/') ? path : "/" + path) + Escape(query, " !\"$%&'()*+,/:;<=>?@[\\]^`{|}");
     }
 
     /// <param name="kept">The characters that stay as they are, besides letters, digits and <c>-._~</c>.</param>

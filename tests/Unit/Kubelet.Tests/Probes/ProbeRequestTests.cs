@@ -28,7 +28,7 @@ public sealed class ProbeRequestTests : IProber, IDisposable
     }
 
     [Theory]
-    [InlineData("a b/../c?x=1 2&y", "/a%20b/../c?x=1%202&y")]
+    [InlineData("a b/../c?x=1 2&y", "/a%20b/../c?x=1 2&y")]
     [InlineData("/a%2Fb/./c#d", "/a%2Fb/./c")]
     [InlineData("/100%?a", "/100%25%3Fa")]
     [InlineData("/a?b\r\nC: d", "/a%3Fb%0D%0AC:%20d")]
@@ -81,6 +81,19 @@ public sealed class ProbeRequestTests : IProber, IDisposable
 
         Assert.Null(await problem);
         Assert.DoesNotContain("Authorization: x", lines);
+    }
+
+    [Fact]
+    public async Task A_tcpSocket_hook_fails_although_its_port_is_open()
+    {
+        await using var world = new WorkerWorld();
+        var hooks = new HookRunner(new Probers(_prober, new TcpProber(), new ExecProber(world.Runtime), new GrpcProber(_time)), _time);
+        var hook = new LifecycleHandler { TcpSocket = new() { Port = new(Port) } };
+
+        var problem = await hooks.RunAsync(Target.Pod, Target.Container, "id", hook, "127.0.0.1", Guard, default);
+
+        Assert.Equal("Cannot run handler: invalid handler: &LifecycleHandler{Exec:nil,HTTPGet:nil,TCPSocket:&TCPSocketAction{Port:{0 "
+            + Port + " },Host:,},Sleep:nil,}", problem);
     }
 
     [Fact]

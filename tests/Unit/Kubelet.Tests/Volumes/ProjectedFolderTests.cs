@@ -26,13 +26,13 @@ public sealed class ProjectedFolderTests
     }
 
     [Fact]
-    public void All_missing_variables_of_a_subPath_are_named_and_an_empty_one_is_accepted()
+    public void All_missing_and_empty_variables_of_a_subPath_are_named()
     {
         var mount = new VolumeMount { SubPathExpr = "$(NONE)/$(EMPTY)/$(ABSENT)" };
 
         var problem = Assert.Throws<ContainerConfigException>(
             () => VariableExpansion.SubPath(mount, new Dictionary<string, string> { ["EMPTY"] = "" }));
 
-        Assert.Equal("missing value for ABSENT, NONE", problem.Message);
+        Assert.Equal("missing value for ABSENT, EMPTY, NONE", problem.Message);
     }
 }

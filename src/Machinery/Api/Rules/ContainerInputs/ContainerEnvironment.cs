@@ -73,8 +73,6 @@ public sealed class ContainerEnvironment(IReferencedObjects objects, Func<FileKe
     {
         var map = await objects.ConfigMapAsync(pod, selector.Name ?? "", cancellationToken).ConfigureAwait(false);
         if (map?.Data?.TryGetValue(selector.Key, out var value) == true) return value;
-        // Unlike Kubernetes, binary data is read too, because earlier releases did.
-        if (map?.BinaryData?.TryGetValue(selector.Key, out var bytes) == true) return Encoding.UTF8.GetString(bytes);
         if (selector.Optional == true) return null;
         throw new ContainerConfigException(map is null
             ? $"configmap \"{selector.Name}\" not found"

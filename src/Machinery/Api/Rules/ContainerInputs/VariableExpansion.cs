@@ -10,15 +10,14 @@ public static class VariableExpansion
     public const int MaxLength = 128 * 1024;
 
     /// <summary>The <c>subPath</c> or expanded <c>subPathExpr</c> of a mount; empty if it has neither.</summary>
-    /// <exception cref="ContainerConfigException">The expression refers to a variable that is not set.</exception>
+    /// <exception cref="ContainerConfigException">The expression refers to a variable that is not set, or is empty.</exception>
     public static string SubPath(VolumeMount mount, IReadOnlyDictionary<string, string> environment)
     {
         if (mount.SubPathExpr is not { Length: > 0 } expression) return mount.SubPath ?? "";
-        // Unlike Kubernetes, an empty value is accepted: pods of earlier releases keep their data at such paths.
         var missing = new SortedSet<string>(StringComparer.Ordinal);
         var path = Expand(expression, name =>
         {
-            if (!environment.TryGetValue(name, out var value)) missing.Add(name);
+            if (!environment.TryGetValue(name, out var value) || value.Length == 0) missing.Add(name);
             return value;
         });
         return missing.Count == 0 ? path : throw new ContainerConfigException($"missing value for {string.Join(", ", missing)}");
