@@ -15,7 +15,7 @@ internal static class RecordCatalogWriter
             {{Header}}
             using System;
             using System.Runtime.CompilerServices;
-            using MiniKube.Machinery.Api.Schema;
+            using MiniKube.Machinery.Api;
 
             [assembly: GeneratedRecords]
 

@@ -21,7 +21,7 @@ internal sealed record RecordModel(TypeModel Type, IReadOnlyList<MemberModel> Me
         (string)property.Attribute(JsonName)!.ConstructorArguments[0].Value!, property.Name, TypeModel.Of(property.Type),
         string.Join(", ", property.GetAttributes().Where(IsOfSchema).Select(SourceCode.Code)));
 
-    private static bool IsOfSchema(AttributeData attribute) => attribute.AttributeClass?.ContainingNamespace?.Name == "Schema";
+    private static bool IsOfSchema(AttributeData attribute) => attribute.AttributeClass?.ContainingNamespace?.Name == "Api";
 }
 
 /// <param name="Attributes">The expressions that create the attributes of the schema.</param>

@@ -1,10 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Patch;
-using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Fakes;
 

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Machinery.Client.Informers;

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Api.Records;
+
 namespace MiniKube.Machinery.Api;
 
 /// <summary>Limits on request bodies, objects, patches and each user's share of the server.</summary>

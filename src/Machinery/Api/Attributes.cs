@@ -1,4 +1,6 @@
-namespace MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Schema;
+
+namespace MiniKube.Machinery.Api;
 
 /// <summary>The name of a record's type in OpenAPI (<c>io.k8s.api.core.v1.Pod</c>), and how the type merges as a map.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct)]

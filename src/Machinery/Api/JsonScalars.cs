@@ -1,7 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Schema;
 
-namespace MiniKube.Machinery.Api.Schema;
+namespace MiniKube.Machinery.Api;
 
 /// <summary>Reads the strings of documents. <see cref="JsonValue.TryGetValue"/> is a generic virtual method, so each call needs a lookup.
 /// Most strings of a request come from the decoder, and are read without it.</summary>

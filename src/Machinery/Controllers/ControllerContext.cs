@@ -5,6 +5,7 @@ using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers.Ownership;
+using MiniKube.Machinery.Controllers.Policies;
 using MiniKube.Machinery.Controllers.Protections;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;

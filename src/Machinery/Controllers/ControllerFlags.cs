@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Controllers.Policies;
 using MiniKube.Machinery.Controllers.Protections;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;

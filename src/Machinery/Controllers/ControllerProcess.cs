@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.LeaderElection;
 using MiniKube.Machinery.Client.Rest;

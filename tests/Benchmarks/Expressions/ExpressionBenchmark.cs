@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
 using MiniKube.Machinery.Api.Schema;

@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using MiniKube.Fuzzing.Tests.Engine;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Fuzzing.Tests.Surfaces;

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Fuzzing.Tests.Engine;
 using MiniKube.Machinery.Api.Apply;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;

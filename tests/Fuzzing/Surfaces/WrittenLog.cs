@@ -1,5 +1,4 @@
 using MiniKube.ControlPlane.Store.Wal;
-using MiniKube.Machinery.Raft;
 using MiniKube.Machinery.Raft.Configuration;
 using MiniKube.Machinery.Raft.Log;
 using MiniKube.Store.Tests.Wal;

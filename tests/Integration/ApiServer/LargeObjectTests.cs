@@ -3,6 +3,7 @@ using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 

@@ -3,6 +3,7 @@ using Etcdserverpb;
 using Google.Protobuf;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 

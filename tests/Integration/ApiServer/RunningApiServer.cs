@@ -10,7 +10,7 @@ using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Integration.Tests.Parts;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Hosting;
 
 namespace MiniKube.Integration.Tests.ApiServer;

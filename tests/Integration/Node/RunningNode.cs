@@ -6,7 +6,7 @@ using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
 using MiniKube.Cli.Mk.Commands.Nodes;
 using MiniKube.Integration.Tests.Parts;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;

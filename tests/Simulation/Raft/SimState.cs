@@ -1,5 +1,3 @@
-using MiniKube.Machinery.Raft;
-
 namespace MiniKube.Simulation.Tests.Raft;
 
 /// <summary>The state machine: a digest of everything applied. Members must have the same digest at the same index.</summary>

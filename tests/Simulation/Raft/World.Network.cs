@@ -1,5 +1,3 @@
-using MiniKube.Machinery.Raft;
-
 namespace MiniKube.Simulation.Tests.Raft;
 
 /// <summary>Messages are delayed, lost, duplicated and, unless ordered, reordered. Links can be cut in one direction.</summary>

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Api.Tests;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;

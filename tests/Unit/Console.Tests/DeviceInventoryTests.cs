@@ -1,6 +1,6 @@
 using System.Text;
 using MiniKube.Addons.Console.Watching;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Devices;
 

@@ -1,7 +1,7 @@
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Tuning;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 

@@ -1,8 +1,8 @@
 using MiniKube.Addons.Gateway.Planning;
 using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Gateway.Tests.World;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;

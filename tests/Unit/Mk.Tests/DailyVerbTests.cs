@@ -6,7 +6,7 @@ using MiniKube.Cli.Mk.Commands.Verbs.Changing;
 using MiniKube.Cli.Mk.Commands.Verbs.Creating;
 using MiniKube.Cli.Mk.Commands.Verbs.Forwarding;
 using MiniKube.Cli.Mk.Printing;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Metrics;

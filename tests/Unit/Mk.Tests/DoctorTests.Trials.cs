@@ -1,6 +1,6 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Doctor;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;

@@ -1,8 +1,8 @@
 using MiniKube.ControlPlane.Scheduler;
 using MiniKube.ControlPlane.Scheduler.Framework;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Storage;

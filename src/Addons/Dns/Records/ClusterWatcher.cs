@@ -3,6 +3,7 @@ using MiniKube.Addons.Dns.Logging;
 using MiniKube.Addons.Dns.Protections;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;

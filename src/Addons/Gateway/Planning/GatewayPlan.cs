@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.Addons.Gateway.Routing;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Controllers.Gateways;
 
 namespace MiniKube.Addons.Gateway.Planning;

@@ -5,7 +5,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Gateway.Passwords;
 using MiniKube.Addons.Gateway.Planning;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Gateway.Serving;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Addons.Metrics.Scraping;
 

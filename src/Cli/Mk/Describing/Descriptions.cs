@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Certificates;

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Apps;

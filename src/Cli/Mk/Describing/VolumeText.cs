@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Describing;

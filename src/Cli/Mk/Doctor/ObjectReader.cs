@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 using MiniKube.Machinery.Api.Types.Apps;
@@ -14,6 +14,7 @@ using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Api.Types.Metrics;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Api.Types.Rbac;
+using MiniKube.Machinery.Client.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation;

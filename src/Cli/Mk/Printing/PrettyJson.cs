@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema.Yaml;
 
 namespace MiniKube.Cli.Mk.Printing;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Testing.Exploring;

@@ -6,6 +6,7 @@ using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Cli.Mk.Resources;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Cli.Mk.Resources;
 

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Apply;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 

@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 

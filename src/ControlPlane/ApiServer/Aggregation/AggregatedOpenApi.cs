@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.OpenApi;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;

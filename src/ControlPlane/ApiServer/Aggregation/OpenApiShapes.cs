@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.OpenApi;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api;
 using Shape = System.Func<System.Text.Json.Nodes.JsonNode?, bool>;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 

@@ -8,6 +8,7 @@ using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Audit;

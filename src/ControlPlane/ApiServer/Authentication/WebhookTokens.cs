@@ -1,6 +1,6 @@
 using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Authentication;
 using UserInfo = MiniKube.ControlPlane.ApiServer.Identity.UserInfo;
 

@@ -4,9 +4,9 @@ using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Authorization;
 
 namespace MiniKube.ControlPlane.ApiServer.Authorization;

@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 using MiniKube.Machinery.Api.Types.Autoscaling;

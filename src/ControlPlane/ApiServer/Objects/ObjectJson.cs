@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects.Protections;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.ControlPlane.ApiServer.Objects;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.ControlPlane.ApiServer.Objects;
 

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Metrics;

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.OpenApi;

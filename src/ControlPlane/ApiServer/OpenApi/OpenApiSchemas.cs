@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;

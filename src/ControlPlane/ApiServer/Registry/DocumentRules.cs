@@ -7,7 +7,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Registry;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Schema;
 

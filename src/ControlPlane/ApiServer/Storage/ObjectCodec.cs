@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Objects.Protections;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 

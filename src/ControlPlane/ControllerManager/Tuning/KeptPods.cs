@@ -1,5 +1,6 @@
 using System.Collections;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ControllerManager.Tuning;

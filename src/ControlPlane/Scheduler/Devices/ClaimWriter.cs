@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Metrics;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Devices;

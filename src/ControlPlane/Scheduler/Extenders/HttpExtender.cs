@@ -2,8 +2,8 @@ using System.Text.Json;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Preemption;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.Scheduler.Extenders;

@@ -8,7 +8,6 @@ using MiniKube.ControlPlane.Store.Wal;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Portability;
-using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
 using MiniKube.Store.V1;
 using SnapshotPoint = MiniKube.Machinery.Raft.Log.SnapshotPoint;

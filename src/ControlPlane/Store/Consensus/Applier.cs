@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.ControlPlane.Store.Snapshots;
 using MiniKube.ControlPlane.Store.Wal;
-using MiniKube.Machinery.Raft;
 
 namespace MiniKube.ControlPlane.Store.Consensus;
 

@@ -5,7 +5,6 @@ using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.ControlPlane.Store.Threads;
 using MiniKube.ControlPlane.Store.Wal;
 using MiniKube.Machinery.Hosting.Metrics;
-using MiniKube.Machinery.Raft;
 
 namespace MiniKube.ControlPlane.Store.Consensus;
 

@@ -1,5 +1,3 @@
-using MiniKube.Machinery.Raft;
-
 namespace MiniKube.ControlPlane.Store.Consensus;
 
 /// <summary>A proposal that somebody on this member waits for.</summary>

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.ControlPlane.Store.Snapshots;
-using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
 using SnapshotPoint = MiniKube.Machinery.Raft.Log.SnapshotPoint;
 

@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using MiniKube.Machinery.Raft;
 
 namespace MiniKube.ControlPlane.Store.Wal;
 

@@ -1,5 +1,3 @@
-using MiniKube.Machinery.Raft;
-
 namespace MiniKube.ControlPlane.Store.Wal;
 
 /// <summary>

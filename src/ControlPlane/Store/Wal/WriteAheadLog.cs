@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using MiniKube.Machinery.Raft;
 
 namespace MiniKube.ControlPlane.Store.Wal;
 

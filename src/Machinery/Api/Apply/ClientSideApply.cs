@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Schema;
 

@@ -5,9 +5,11 @@ using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Schema.Yaml;
 
-namespace MiniKube.Machinery.Api.Schema;
+namespace MiniKube.Machinery.Api.Decoding;
 
 /// <summary>From the body of a request to a document of the expected kind, or to the 400 the client gets.</summary>
 public static class BodyDecoder

@@ -2,9 +2,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;
 
-namespace MiniKube.Machinery.Api.Patch;
+namespace MiniKube.Machinery.Api.Decoding;
 
 /// <summary>The body of a PATCH of one of the three merging kinds: parsed once, applied as often as the write is retried.</summary>
 public sealed class PatchBody

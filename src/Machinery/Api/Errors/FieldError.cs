@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Machinery.Api.Errors;
 

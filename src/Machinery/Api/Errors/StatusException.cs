@@ -1,5 +1,6 @@
 using System.Net;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Machinery.Api.Errors;
 

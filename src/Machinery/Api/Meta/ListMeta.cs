@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Meta;
 

@@ -1,6 +1,4 @@
-using MiniKube.Machinery.Api.Meta;
-
-namespace MiniKube.Machinery.Api.Rules;
+namespace MiniKube.Machinery.Api.Meta;
 
 /// <summary>Finds time zones by the names that users write.</summary>
 public static class TimeZones

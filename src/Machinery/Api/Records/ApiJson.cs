@@ -3,9 +3,8 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Records;
 
-namespace MiniKube.Machinery.Api;
+namespace MiniKube.Machinery.Api.Records;
 
 /// <summary>The one way components read and write typed objects. Members that are null are not written.</summary>
 public static class ApiJson

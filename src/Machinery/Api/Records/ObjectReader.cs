@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using MiniKube.Machinery.Api.Meta;
 
-namespace MiniKube.Machinery.Api;
+namespace MiniKube.Machinery.Api.Records;
 
 /// <summary>
 /// Reads many typed objects that are kept in memory: it skips what their user does not need, and equal strings share one instance.

@@ -4,7 +4,6 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
-using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.Machinery.Api.Records;

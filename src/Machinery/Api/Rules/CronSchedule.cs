@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Api.Meta;
+
 namespace MiniKube.Machinery.Api.Rules;
 
 /// <summary>When a CronJob runs: five fields (minute, hour, day of month, month, day of week), a descriptor such as <c>@daily</c>, or

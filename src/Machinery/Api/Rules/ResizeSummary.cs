@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Machinery.Api.Rules;

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Meta.Validation;
 
-namespace MiniKube.Machinery.Api.Meta.Validation;
+namespace MiniKube.Machinery.Api.Schema;
 
 /// <summary>The checks of <c>metadata</c> that every kind shares. It reads the document as decoded against its schema,
 /// so members have their JSON types already.</summary>

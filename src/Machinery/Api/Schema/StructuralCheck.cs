@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Meta.Validation;
 
 namespace MiniKube.Machinery.Api.Schema;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Machinery.Api.Selectors;
 

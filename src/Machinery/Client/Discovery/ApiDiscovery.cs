@@ -1,7 +1,7 @@
 using System.Text.Json;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Machinery.Client.Discovery;

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Schema.Yaml;
-using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Machinery.Client.KubeConfigs;
 

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Client.KubeConfigs;
+
 namespace MiniKube.Machinery.Client.Rest;
 
 /// <summary>A token, a client certificate, or both.</summary>

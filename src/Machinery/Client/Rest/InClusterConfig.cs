@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Client.KubeConfigs;
+
 namespace MiniKube.Machinery.Client.Rest;
 
 /// <summary>The configuration of a process that runs in a pod.</summary>

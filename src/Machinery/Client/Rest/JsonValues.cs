@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Machinery.Client.Rest;
 

@@ -1,6 +1,7 @@
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
+using MiniKube.Machinery.Client.KubeConfigs;
 
 namespace MiniKube.Machinery.Client.Rest;
 

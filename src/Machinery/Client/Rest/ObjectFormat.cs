@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Machinery.Client.Rest;
 

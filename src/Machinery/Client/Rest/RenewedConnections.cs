@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Client.KubeConfigs;
+
 namespace MiniKube.Machinery.Client.Rest;
 
 /// <summary>Connections whose client certificate comes from a file, which may be a kubeconfig. A connection keeps the certificate of its

@@ -1,4 +1,5 @@
 using System.Text;
+using MiniKube.Machinery.Client.KubeConfigs;
 
 namespace MiniKube.Machinery.Client.Rest;
 

@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Machinery.Client.Rest;
 

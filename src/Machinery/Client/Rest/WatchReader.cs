@@ -6,6 +6,7 @@ using System.Text.Json;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Machinery.Client.Rest;
 

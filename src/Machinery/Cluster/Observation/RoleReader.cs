@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Coordination;
-using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Client.KubeConfigs;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Observation;

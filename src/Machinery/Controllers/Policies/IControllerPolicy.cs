@@ -2,7 +2,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Controllers.Ownership;
 
-namespace MiniKube.Machinery.Controllers;
+namespace MiniKube.Machinery.Controllers.Policies;
 
 /// <summary>How all controllers of a process order their work, replace objects and read responses.</summary>
 public interface IControllerPolicy

@@ -2,6 +2,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Client.WorkQueues.Orders;
 using MiniKube.Machinery.Controllers.Ownership;
+using MiniKube.Machinery.Controllers.Policies;
 using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Controllers.Protections;

@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Raft;
+namespace MiniKube.Machinery.Raft.Configuration;
 
 /// <summary>How the leader proves to a reader that it still leads.</summary>
 public enum ReadMode : byte

@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Raft;
+namespace MiniKube.Machinery.Raft.Log;
 
 /// <summary>What a member has read from its disk before it starts. The entries follow the snapshot without a gap.</summary>
 public sealed record RecoveredState(HardState HardState, SnapshotPoint Snapshot, IReadOnlyList<Entry> Entries)

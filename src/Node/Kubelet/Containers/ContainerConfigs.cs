@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Google.Protobuf;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Planning;
 using MiniKube.Node.Kubelet.Resources;

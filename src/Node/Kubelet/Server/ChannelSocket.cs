@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Net.WebSockets;
 using System.Text;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using ApiStatus = MiniKube.Machinery.Api.Meta.Status;
 
 namespace MiniKube.Node.Kubelet.Server;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Kubelet.Model;

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Limits;
 using MiniKube.Node.Kubelet.Planning;
 using MiniKube.Node.Kubelet.Status;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;

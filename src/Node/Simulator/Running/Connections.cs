@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers.Pods;

@@ -3,6 +3,7 @@ using System.Text.Json;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Protobuf;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Node.Simulator.Running;

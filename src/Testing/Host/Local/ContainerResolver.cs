@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Admission;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Rules.ContainerInputs;
 using MiniKube.Machinery.Api.Types.Core;

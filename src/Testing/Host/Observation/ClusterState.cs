@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Testing.Host.Journal;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Grpc.Core;
 using MiniKube.ControlPlane.ApiServer.Composition;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Testing.Host.Journal;
 
 namespace MiniKube.Testing.Host.Observation;

@@ -1,5 +1,4 @@
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Simulated;
 

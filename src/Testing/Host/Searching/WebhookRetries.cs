@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Testing.Host.Faults;
 using MiniKube.Testing.Host.Journal;
 

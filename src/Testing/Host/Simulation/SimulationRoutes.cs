@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Node.Simulator.Behaviors;
 using MiniKube.Node.Simulator.Running;

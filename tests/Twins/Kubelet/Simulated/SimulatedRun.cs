@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Simulator.Behaviors;
 using MiniKube.Node.Simulator.Pods;

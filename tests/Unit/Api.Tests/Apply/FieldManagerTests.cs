@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Apply;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Apps;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;

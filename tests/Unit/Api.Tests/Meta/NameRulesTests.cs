@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Api.Tests.Meta;
 

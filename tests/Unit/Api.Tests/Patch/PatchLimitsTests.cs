@@ -1,8 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
 

@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;

@@ -9,8 +9,8 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 

@@ -2,7 +2,7 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.ApiServer.Tests.Aggregation;

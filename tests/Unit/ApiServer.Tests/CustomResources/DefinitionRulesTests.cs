@@ -5,8 +5,8 @@ using MiniKube.ApiServer.Tests.Scenarios;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 

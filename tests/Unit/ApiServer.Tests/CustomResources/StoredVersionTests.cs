@@ -3,8 +3,8 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ApiServer.Tests.CustomResources;

@@ -4,8 +4,8 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions.Rules;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 

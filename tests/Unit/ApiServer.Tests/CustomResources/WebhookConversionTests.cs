@@ -16,6 +16,7 @@ using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 

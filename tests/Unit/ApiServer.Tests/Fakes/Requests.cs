@@ -6,7 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.ApiServer.Tests.Fakes;
 

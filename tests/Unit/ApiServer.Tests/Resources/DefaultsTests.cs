@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Scenarios;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Registry;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ApiServer.Tests.Resources;

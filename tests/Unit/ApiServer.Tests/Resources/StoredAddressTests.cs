@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ApiServer.Tests.Resources;

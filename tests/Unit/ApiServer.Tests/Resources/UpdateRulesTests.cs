@@ -4,6 +4,7 @@ using MiniKube.ApiServer.Tests.Scenarios;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Schema.Yaml;

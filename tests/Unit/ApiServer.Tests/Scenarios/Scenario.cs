@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ApiServer.Tests.Scenarios;

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Client.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Client.Tests.Rest;

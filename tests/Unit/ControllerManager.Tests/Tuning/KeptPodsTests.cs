@@ -2,6 +2,7 @@ using System.Text;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Tuning;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControllerManager.Tests.Tuning;

@@ -4,9 +4,9 @@ using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Identity;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Rbac;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using MiniKube.Addons.Gateway;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers.Gateways;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using static MiniKube.Kubelet.Tests.Samples;
 using static MiniKube.Kubelet.Tests.Status.EndedPodTests;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Describing;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
 

@@ -1,5 +1,3 @@
-using MiniKube.Machinery.Raft;
-
 namespace MiniKube.Raft.Tests.Parts;
 
 public sealed class RaftLogTests

@@ -2,7 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControlPlane.Scheduler;
 using MiniKube.ControlPlane.Scheduler.Configuration;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Core;

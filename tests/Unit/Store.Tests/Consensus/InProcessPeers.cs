@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using MiniKube.ControlPlane.Store.Consensus.Peers;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.ControlPlane.Store.Wal;
-using MiniKube.Machinery.Raft;
 
 namespace MiniKube.Store.Tests.Consensus;
 

@@ -5,7 +5,6 @@ using Google.Protobuf;
 using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Consensus.Peers;
 using MiniKube.ControlPlane.Store.Membership;
-using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
 
 namespace MiniKube.Store.Tests.Consensus;

@@ -4,7 +4,6 @@ using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControlPlane.Store.Consensus.Peers;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.Machinery.Grpc.Client;
-using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
 using SnapshotPoint = MiniKube.Machinery.Raft.Log.SnapshotPoint;
 

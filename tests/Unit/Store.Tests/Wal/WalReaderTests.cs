@@ -1,5 +1,4 @@
 using MiniKube.ControlPlane.Store.Wal;
-using MiniKube.Machinery.Raft;
 
 namespace MiniKube.Store.Tests.Wal;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Choosing;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Certificates;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;

@@ -4,9 +4,9 @@ using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.History;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Authentication;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Choosing;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Parsing;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Coordination;
 using MiniKube.Machinery.Client.LeaderElection;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Client.KubeConfigs;
-using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Files;
 

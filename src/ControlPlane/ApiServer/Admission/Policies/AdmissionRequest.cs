@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 

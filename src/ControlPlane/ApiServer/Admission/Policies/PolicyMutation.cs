@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;

@@ -3,8 +3,10 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;

@@ -6,7 +6,6 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;

@@ -4,9 +4,9 @@ using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Http.Subresources;
 using MiniKube.ControlPlane.ApiServer.Http.Writing;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 

@@ -9,6 +9,7 @@ using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Objects.Protections;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema.Yaml;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Responses;

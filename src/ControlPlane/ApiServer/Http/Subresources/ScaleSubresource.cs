@@ -8,8 +8,8 @@ using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources.Autoscaling;
 using MiniKube.Machinery.Api.Apply;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Subresources;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Protobuf;
 using MiniKube.Machinery.Api.Schema;

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Apply;
+using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema;

@@ -8,6 +8,7 @@ using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
 

@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions.Rules;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.ApiExtensions;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;

@@ -9,6 +9,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Core;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Printing;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Events;

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 

@@ -1,5 +1,5 @@
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Rbac;
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Apps;

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers.Gateways;

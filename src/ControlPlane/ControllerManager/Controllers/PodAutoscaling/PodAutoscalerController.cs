@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;

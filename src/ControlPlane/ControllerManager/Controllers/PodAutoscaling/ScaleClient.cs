@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Client.Discovery;
 using MiniKube.Machinery.Client.Rest;

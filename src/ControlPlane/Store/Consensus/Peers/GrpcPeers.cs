@@ -10,7 +10,6 @@ using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Grpc.Server;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Tls;
-using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
 
 namespace MiniKube.ControlPlane.Store.Consensus.Peers;

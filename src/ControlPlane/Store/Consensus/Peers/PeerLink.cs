@@ -4,7 +4,6 @@ using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.Machinery.Hosting.Metrics;
-using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
 
 namespace MiniKube.ControlPlane.Store.Consensus.Peers;

@@ -1,5 +1,4 @@
 using MiniKube.ControlPlane.Store.Snapshots;
-using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
 
 namespace MiniKube.ControlPlane.Store.Consensus.Peers;

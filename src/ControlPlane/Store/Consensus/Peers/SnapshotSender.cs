@@ -3,7 +3,6 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Grpc.Client;
-using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
 
 namespace MiniKube.ControlPlane.Store.Consensus.Peers;

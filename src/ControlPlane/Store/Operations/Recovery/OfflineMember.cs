@@ -5,7 +5,6 @@ using MiniKube.ControlPlane.Store.Mvcc;
 using MiniKube.ControlPlane.Store.Snapshots;
 using MiniKube.ControlPlane.Store.State;
 using MiniKube.ControlPlane.Store.Wal;
-using MiniKube.Machinery.Raft;
 using SnapshotPoint = MiniKube.Machinery.Raft.Log.SnapshotPoint;
 
 namespace MiniKube.ControlPlane.Store.Operations.Recovery;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using MiniKube.Machinery.Api.Cel.Costs;
 using MiniKube.Machinery.Api.Cel.Values;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using static MiniKube.Machinery.Api.Cel.CelOverload;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using MiniKube.Machinery.Api.Records;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 

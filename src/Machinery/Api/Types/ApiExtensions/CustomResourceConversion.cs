@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.Machinery.Api.Types.ApiExtensions;

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Types.Apps;
 

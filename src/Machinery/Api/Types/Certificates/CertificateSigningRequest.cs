@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Types.Certificates;
 

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
-using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Machinery.Api.Types.Devices;

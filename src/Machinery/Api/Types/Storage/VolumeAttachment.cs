@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Machinery.Api.Types.Storage;

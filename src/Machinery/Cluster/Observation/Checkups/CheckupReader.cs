@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Client.KubeConfigs;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Packages;
 using MiniKube.Machinery.Cluster.Processes;

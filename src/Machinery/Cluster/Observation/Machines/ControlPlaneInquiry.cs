@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Joining;
 

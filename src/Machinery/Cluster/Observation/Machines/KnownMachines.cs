@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Loops;

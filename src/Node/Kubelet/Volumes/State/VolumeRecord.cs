@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 
 namespace MiniKube.Node.Kubelet.Volumes.State;

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControllerManager.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Gateways;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;

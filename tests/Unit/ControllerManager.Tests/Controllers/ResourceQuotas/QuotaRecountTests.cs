@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControllerManager.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 using static MiniKube.ControllerManager.Tests.Scenario;
 

@@ -3,10 +3,10 @@ using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Applying;
 using MiniKube.Cli.Mk.Resources.Choosing;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Changing;

@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Authentication;
 using MiniKube.Machinery.Api.Types.Core;
 

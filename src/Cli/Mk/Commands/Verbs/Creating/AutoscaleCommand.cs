@@ -4,10 +4,10 @@ using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Choosing;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Creating;
 

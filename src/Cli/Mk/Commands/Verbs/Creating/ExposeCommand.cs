@@ -3,10 +3,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Choosing;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 

@@ -3,9 +3,9 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Choosing;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 

@@ -5,8 +5,8 @@ using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Choosing;
 using MiniKube.Cli.Mk.Resources.History;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Getting;
 

@@ -4,10 +4,10 @@ using MiniKube.Cli.Mk.Describing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Applying;
 using MiniKube.Cli.Mk.Resources.Choosing;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Apps;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Rollouts;

@@ -4,9 +4,9 @@ using MiniKube.Cli.Mk.Commands.Verbs.Creating;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Running;

@@ -1,9 +1,9 @@
 using System.Text.Json;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patterns;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Machinery.Client.Rest;
 
