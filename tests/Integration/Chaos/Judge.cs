@@ -1,12 +1,12 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using MiniKube.Fakes.Histories.KeyValue;
+using MiniKube.Fakes.Histories.Timelines;
+using MiniKube.Fakes.Histories.Watches;
 using MiniKube.Integration.Tests.Chaos.Clients;
 using MiniKube.Integration.Tests.Chaos.Members;
-using MiniKube.Machinery.Histories.KeyValue;
 using MiniKube.Machinery.Histories.Linearizability;
-using MiniKube.Machinery.Histories.Timelines;
-using MiniKube.Machinery.Histories.Watches;
 
 namespace MiniKube.Integration.Tests.Chaos;
 

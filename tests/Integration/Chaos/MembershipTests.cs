@@ -1,7 +1,7 @@
+using MiniKube.Fakes.Histories.KeyValue;
 using MiniKube.Integration.Tests.Chaos.Clients;
 using MiniKube.Integration.Tests.Chaos.Faults;
 using MiniKube.Integration.Tests.Chaos.Members;
-using MiniKube.Machinery.Histories.KeyValue;
 using Xunit.Abstractions;
 
 namespace MiniKube.Integration.Tests.Chaos;

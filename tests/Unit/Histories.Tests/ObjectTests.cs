@@ -1,6 +1,7 @@
+using MiniKube.Fakes.Histories.Accounts;
+using MiniKube.Fakes.Histories.Watches;
 using MiniKube.Machinery.Histories.Linearizability;
 using MiniKube.Machinery.Histories.Objects;
-using MiniKube.Machinery.Histories.Watches;
 
 namespace MiniKube.Histories.Tests;
 

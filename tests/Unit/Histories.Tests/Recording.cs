@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Fakes.Histories.KeyValue;
 using MiniKube.Machinery.Histories.Linearizability;
 
 namespace MiniKube.Histories.Tests;

@@ -1,5 +1,5 @@
-using MiniKube.Machinery.Histories.KeyValue;
-using MiniKube.Machinery.Histories.Timelines;
+using MiniKube.Fakes.Histories.KeyValue;
+using MiniKube.Fakes.Histories.Timelines;
 using static MiniKube.Histories.Tests.Recording;
 
 namespace MiniKube.Histories.Tests;

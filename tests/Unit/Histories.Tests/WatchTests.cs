@@ -1,6 +1,6 @@
-using MiniKube.Machinery.Histories.KeyValue;
-using MiniKube.Machinery.Histories.Timelines;
-using MiniKube.Machinery.Histories.Watches;
+using MiniKube.Fakes.Histories.KeyValue;
+using MiniKube.Fakes.Histories.Timelines;
+using MiniKube.Fakes.Histories.Watches;
 
 namespace MiniKube.Histories.Tests;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using MiniKube.Fakes.Histories.Accounts;
+using MiniKube.Fakes.Histories.Watches;
 using MiniKube.Machinery.Histories.Objects;
-using MiniKube.Machinery.Histories.Watches;
 
 namespace MiniKube.Integration.Tests.Chaos.Api;
 

@@ -1,7 +1,8 @@
+using MiniKube.Fakes.Histories.Accounts;
+using MiniKube.Fakes.Histories.Watches;
 using MiniKube.Integration.Tests.Chaos.Members;
 using MiniKube.Machinery.Histories.Linearizability;
 using MiniKube.Machinery.Histories.Objects;
-using MiniKube.Machinery.Histories.Watches;
 
 namespace MiniKube.Integration.Tests.Chaos.Api;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Histories.Objects;
+using MiniKube.Fakes.Histories.Accounts;
 
 namespace MiniKube.Integration.Tests.Chaos.Api;
 

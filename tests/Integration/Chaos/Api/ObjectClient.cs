@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.Fakes.Histories.Accounts;
 using MiniKube.Machinery.Histories.Objects;
 
 namespace MiniKube.Integration.Tests.Chaos.Api;

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using MiniKube.Fakes.Histories.Accounts;
 using MiniKube.Integration.Tests.Chaos.Members;
 using MiniKube.Machinery.Histories.Objects;
 using Mvccpb;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Histories.Objects;
-using MiniKube.Machinery.Histories.Watches;
+using MiniKube.Fakes.Histories.Accounts;
+using MiniKube.Fakes.Histories.Watches;
 
 namespace MiniKube.Integration.Tests.Chaos.Api;
 

@@ -1,7 +1,7 @@
 using Etcdserverpb;
-using MiniKube.Machinery.Histories.KeyValue;
-using MiniKube.Machinery.Histories.Timelines;
-using MiniKube.Machinery.Histories.Watches;
+using MiniKube.Fakes.Histories.KeyValue;
+using MiniKube.Fakes.Histories.Timelines;
+using MiniKube.Fakes.Histories.Watches;
 using Mvccpb;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;

@@ -1,6 +1,6 @@
 using Etcdserverpb;
 using Google.Protobuf;
-using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Fakes.Histories.KeyValue;
 using static Etcdserverpb.Compare.Types;
 using StoreTxn = Etcdserverpb.TxnRequest;
 

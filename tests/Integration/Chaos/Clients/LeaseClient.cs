@@ -1,8 +1,8 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using MiniKube.Fakes.Histories.KeyValue;
 using MiniKube.Machinery.Grpc.Client;
-using MiniKube.Machinery.Histories.KeyValue;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;
 

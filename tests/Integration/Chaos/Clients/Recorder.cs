@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Grpc.Core;
-using MiniKube.Machinery.Histories.KeyValue;
-using MiniKube.Machinery.Histories.Watches;
+using MiniKube.Fakes.Histories.KeyValue;
+using MiniKube.Fakes.Histories.Watches;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;
 

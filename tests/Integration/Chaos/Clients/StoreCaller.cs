@@ -1,7 +1,7 @@
 using Etcdserverpb;
 using Grpc.Core;
+using MiniKube.Fakes.Histories.KeyValue;
 using MiniKube.Integration.Tests.Chaos.Members;
-using MiniKube.Machinery.Histories.KeyValue;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;
 

@@ -1,9 +1,9 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using MiniKube.Fakes.Histories.Watches;
 using MiniKube.Integration.Tests.Chaos.Members;
 using MiniKube.Machinery.Grpc.Client;
-using MiniKube.Machinery.Histories.Watches;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;
 

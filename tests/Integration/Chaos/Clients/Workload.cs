@@ -1,5 +1,5 @@
+using MiniKube.Fakes.Histories.Watches;
 using MiniKube.Integration.Tests.Chaos.Members;
-using MiniKube.Machinery.Histories.Watches;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;
 

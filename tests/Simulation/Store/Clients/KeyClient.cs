@@ -2,7 +2,7 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
 using MiniKube.ControlPlane.Store;
-using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Fakes.Histories.KeyValue;
 using MiniKube.Simulation.Tests.Store.Histories;
 using MiniKube.Simulation.Tests.Store.Members;
 

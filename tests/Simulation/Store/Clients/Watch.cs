@@ -1,7 +1,7 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using MiniKube.ControlPlane.Store.Mvcc;
-using MiniKube.Machinery.Histories.Watches;
+using MiniKube.Fakes.Histories.Watches;
 using MiniKube.Simulation.Tests.Store.Histories;
 using MiniKube.Simulation.Tests.Store.Oracle;
 using Mvccpb;
@@ -128,7 +128,7 @@ internal sealed class Watch(
     {
         string? value = e.Type == Event.Types.EventType.Delete ? null : e.Kv.Value.ToStringUtf8();
         return new WatchedChange(
-            new MiniKube.Machinery.Histories.Timelines.Change(e.Kv.ModRevision, e.Kv.Key.ToStringUtf8(), value, e.Kv.Version, e.Kv.CreateRevision));
+            new MiniKube.Fakes.Histories.Timelines.Change(e.Kv.ModRevision, e.Kv.Key.ToStringUtf8(), value, e.Kv.Version, e.Kv.CreateRevision));
     }
 
     private IEnumerable<ModelVersion> Expected(long from, long to)

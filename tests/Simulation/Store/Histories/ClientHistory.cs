@@ -1,7 +1,7 @@
-using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Fakes.Histories.KeyValue;
+using MiniKube.Fakes.Histories.Timelines;
+using MiniKube.Fakes.Histories.Watches;
 using MiniKube.Machinery.Histories.Linearizability;
-using MiniKube.Machinery.Histories.Timelines;
-using MiniKube.Machinery.Histories.Watches;
 using MiniKube.Simulation.Tests.Store.Oracle;
 
 namespace MiniKube.Simulation.Tests.Store.Histories;

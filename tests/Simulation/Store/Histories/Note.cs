@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Fakes.Histories.KeyValue;
 using Mvccpb;
 
 namespace MiniKube.Simulation.Tests.Store.Histories;

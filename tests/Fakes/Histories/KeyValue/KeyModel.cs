@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Histories.KeyValue;
+namespace MiniKube.Fakes.Histories.KeyValue;
 
 /// <summary>
 /// A key in a sequential store, as far as answers have told. <paramref name="Floor"/> is the lowest revision the store can be at.

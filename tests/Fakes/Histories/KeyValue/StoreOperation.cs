@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Histories.KeyValue;
+namespace MiniKube.Fakes.Histories.KeyValue;
 
 /// <summary>What an operation asks for.</summary>
 public enum OperationKind

@@ -1,7 +1,7 @@
-using MiniKube.Machinery.Histories.KeyValue;
-using MiniKube.Machinery.Histories.Timelines;
+using MiniKube.Fakes.Histories.KeyValue;
+using MiniKube.Fakes.Histories.Timelines;
 
-namespace MiniKube.Machinery.Histories.Watches;
+namespace MiniKube.Fakes.Histories.Watches;
 
 /// <summary>One change a watcher was given.</summary>
 /// <param name="Change">What changed.</param>

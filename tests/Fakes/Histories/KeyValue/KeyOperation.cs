@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Histories.KeyValue;
+namespace MiniKube.Fakes.Histories.KeyValue;
 
 /// <summary>The part of an operation that concerns one key.</summary>
 /// <param name="Whole">What it is a part of, for messages.</param>

@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Histories.Timelines;
+namespace MiniKube.Fakes.Histories.Timelines;
 
 /// <summary>One key at one revision, as a watch delivers it.</summary>
 /// <param name="Revision">The revision that changed it.</param>

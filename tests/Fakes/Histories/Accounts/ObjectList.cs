@@ -1,4 +1,6 @@
-namespace MiniKube.Machinery.Histories.Objects;
+using MiniKube.Machinery.Histories.Objects;
+
+namespace MiniKube.Fakes.Histories.Accounts;
 
 /// <summary>An object in a list, and the revision it was last changed at.</summary>
 public sealed record ListedObject(ObjectState Object, long Revision)

@@ -1,6 +1,7 @@
-using MiniKube.Machinery.Histories.Timelines;
+using MiniKube.Fakes.Histories.Timelines;
+using MiniKube.Machinery.Histories.Objects;
 
-namespace MiniKube.Machinery.Histories.Objects;
+namespace MiniKube.Fakes.Histories.Accounts;
 
 /// <summary>An object at one revision, as the store has it; null when it was deleted.</summary>
 public sealed record ObjectChange(long Revision, string Key, ObjectState? Object)

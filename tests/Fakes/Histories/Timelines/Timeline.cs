@@ -1,6 +1,6 @@
-using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Fakes.Histories.KeyValue;
 
-namespace MiniKube.Machinery.Histories.Timelines;
+namespace MiniKube.Fakes.Histories.Timelines;
 
 /// <summary>The store's own account of what happened: every change by revision, from the first revision after an empty store.</summary>
 public sealed class Timeline

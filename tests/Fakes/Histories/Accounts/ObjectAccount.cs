@@ -1,6 +1,7 @@
-using MiniKube.Machinery.Histories.Timelines;
+using MiniKube.Fakes.Histories.Timelines;
+using MiniKube.Machinery.Histories.Objects;
 
-namespace MiniKube.Machinery.Histories.Objects;
+namespace MiniKube.Fakes.Histories.Accounts;
 
 /// <summary>
 /// The store's own account of what became of all objects, in order of revision; what API servers showed is held against it.

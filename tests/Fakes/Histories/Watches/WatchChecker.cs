@@ -1,6 +1,6 @@
-using MiniKube.Machinery.Histories.Timelines;
+using MiniKube.Fakes.Histories.Timelines;
 
-namespace MiniKube.Machinery.Histories.Watches;
+namespace MiniKube.Fakes.Histories.Watches;
 
 /// <summary>
 /// Holds watches against the timeline. Ordered: revisions only rise. Unique: no change comes twice. Atomic: a revision comes whole, in one

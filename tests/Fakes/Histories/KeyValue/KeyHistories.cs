@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Histories.Linearizability;
 
-namespace MiniKube.Machinery.Histories.KeyValue;
+namespace MiniKube.Fakes.Histories.KeyValue;
 
 /// <summary>
 /// Splits a history by key and checks each part: linearizability is local, so the whole is linearizable when every key is.

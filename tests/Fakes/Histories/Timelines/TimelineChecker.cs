@@ -1,6 +1,6 @@
-using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Fakes.Histories.KeyValue;
 
-namespace MiniKube.Machinery.Histories.Timelines;
+namespace MiniKube.Fakes.Histories.Timelines;
 
 /// <summary>
 /// Holds a history against the timeline of the store: no acknowledged write is lost or changed, nothing is there that nobody wrote,

@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Histories.KeyValue;
+namespace MiniKube.Fakes.Histories.KeyValue;
 
 /// <summary>A key as a read showed it.</summary>
 /// <param name="Value">Its value.</param>
