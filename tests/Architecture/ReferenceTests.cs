@@ -11,9 +11,13 @@ public sealed class ReferenceTests
     /// <summary>Whoever may know <c>Limits</c> may know these too.</summary>
     private const string Portability = Prefix + "Portability", Tracing = Prefix + "Tracing";
 
+    /// <summary>Every project may know it, except the two that know nothing but the base library.</summary>
+    private const string Formats = Prefix + "Formats";
+
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
         ["MiniKube.Machinery.Raft"] = [],
+        [Formats] = [],
         ["MiniKube.Machinery.Api"] = [],
         ["MiniKube.Machinery.Grpc"] = [],
         ["MiniKube.Machinery.Histories"] = [],
@@ -65,6 +69,7 @@ public sealed class ReferenceTests
         var offending = References(file)
             .Where(r => Allowed.ContainsKey(r) && !allowed!.Contains(r.Replace(Prefix, "", StringComparison.Ordinal)))
             .Where(r => r is not (Portability or Tracing) || !allowed!.Contains("Limits"))
+            .Where(r => r != Formats || assembly is "MiniKube.Testing" or Prefix + "Raft")
             .Select(r => $"{assembly} -> {r}");
         Assert.Empty(offending);
     }

@@ -1,4 +1,5 @@
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Portability;
@@ -11,6 +12,7 @@ public static class Program
     {
         SystemAuthorities.Defer();
         Environment.SetEnvironmentVariable("PATH", LocalMachine.SearchPath(Environment.GetEnvironmentVariable("PATH")));
+        StandardInput.Install();
         EscapingWriter.Install();
         return await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System), args);
     }

@@ -8,15 +8,8 @@ public static class ApiLimits
     /// <summary>The body of a request. More is answered with 413.</summary>
     public const int BodyBytes = 3 * 1024 * 1024;
 
-    /// <summary>How deep objects and lists nest in an object, the object itself counted. Real definitions reach 58 levels. Readers and
-    /// serializers of .NET stop at 64 unless they get the options of <see cref="ApiJson"/>.</summary>
-    public const int ObjectDepth = 256;
-
     /// <summary>An object as JSON, with its defaults filled in. The store may take less: etcd's own limit is 1.5 MiB.</summary>
     public const int ObjectBytes = 2 * 1024 * 1024;
-
-    /// <summary>The objects, lists and scalars in a body. An empty one takes two bytes to send and hundreds to keep.</summary>
-    public const int ObjectValues = 200_000;
 
     /// <summary>The name of an object of any kind. Most kinds allow less.</summary>
     public const int NameLength = 1024;
@@ -68,13 +61,6 @@ public static class ApiLimits
 
     /// <summary>The warnings of a webhook's response that are used, and its audit annotations.</summary>
     public const int WebhookMessages = 100;
-
-    /// <summary>How deep our own readers follow what a server sends or a store holds: an object that is deeper than
-    /// <see cref="ObjectDepth"/> came there in another way, and can still be seen and deleted.</summary>
-    public const int ReaderDepth = 1000;
-
-    /// <summary>The JSON that the anchors, aliases and merge keys of a YAML document may add to it.</summary>
-    public const int YamlAliasBytes = 3 * 1024 * 1024;
 
     /// <summary>The operations of one JSON patch.</summary>
     public const int PatchOperations = 10_000;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Fuzzing.Tests.Surfaces;
 

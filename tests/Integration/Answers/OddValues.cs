@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Patch;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Integration.Tests.Answers;
 

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Integration.Tests.Parts;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 
@@ -44,7 +44,7 @@ public sealed class HostileRequestTests : IAsyncLifetime
             (400, HttpMethod.Post, Reviews, "application/yaml", "<<: &a {<<: *a}"),
             (400, HttpMethod.Post, Reviews, "application/yaml", new string('[', 40_000)),
             (400, HttpMethod.Post, Reviews, "application/json", new string('[', 40_000)),
-            (400, HttpMethod.Post, Pods, "application/json", PodWithFields(ApiLimits.ObjectDepth - 3)),
+            (400, HttpMethod.Post, Pods, "application/json", PodWithFields(JsonLimits.ObjectDepth - 3)),
             (422, HttpMethod.Patch, $"{maps}/a", "application/json-patch+json", Doubling()),
             (413, HttpMethod.Post, maps, "application/json",
                 $$"""{"metadata":{"name":"b","finalizers":[{{string.Join(',', Enumerable.Range(0, 100_000).Select(i => $"\"example.com/{i:D10}\""))}}] } }"""),
@@ -179,7 +179,7 @@ public sealed class HostileRequestTests : IAsyncLifetime
     [Fact]
     public async Task AnObjectAtTheLimitCanBeListedWatchedAndPrintedInEveryForm()
     {
-        Answer created = await _server.SendAsync(HttpMethod.Post, Pods, Encoding.UTF8.GetBytes(PodWithFields(ApiLimits.ObjectDepth - 4)),
+        Answer created = await _server.SendAsync(HttpMethod.Post, Pods, Encoding.UTF8.GetBytes(PodWithFields(JsonLimits.ObjectDepth - 4)),
             "application/json");
         Assert.True(created.Code == 201, created.Body.ToJsonString());
 

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Records;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 
@@ -40,8 +41,8 @@ public sealed class LargeObjectTests : IAsyncLifetime
     [Fact]
     public async Task The_deepest_definition_and_its_objects_work()
     {
-        Assert.InRange(ApiLimits.ObjectDepth, Levels, ApiLimits.ReaderDepth / 3);
-        const int Lists = ApiLimits.ObjectDepth - AboveSpec - 3, Objects = (Lists / 2) - 1;
+        Assert.InRange(JsonLimits.ObjectDepth, Levels, JsonLimits.ReaderDepth / 3);
+        const int Lists = JsonLimits.ObjectDepth - AboveSpec - 3, Objects = (Lists / 2) - 1;
         const string Rule = "\"x-kubernetes-validations\":[{\"rule\":\"has(self.a)\"}]";
         string ofLists = Nested(Lists, """{"type":"array","items":""", """{"type":"string"}""", "}");
         string ofObjects = Nested(Objects, $$"""{"type":"object",{{Rule}},"properties":{"a":""", """{"type":"string"}""", "}}");
@@ -64,7 +65,7 @@ public sealed class LargeObjectTests : IAsyncLifetime
 
         await LiveAsync(Nested(Levels, "{\"a\":", "1", "}"));
 
-        await SendAsync(400, HttpMethod.Post, Wells, Well(Nested(ApiLimits.ObjectDepth, "{\"a\":", "1", "}")));
+        await SendAsync(400, HttpMethod.Post, Wells, Well(Nested(JsonLimits.ObjectDepth, "{\"a\":", "1", "}")));
     }
 
     [Fact]

@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 using Etcdserverpb;
 using Google.Protobuf;
 using MiniKube.Integration.Tests.Parts;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Records;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Integration.Tests.ApiServer;
 
@@ -169,7 +169,7 @@ public sealed class OtherVersionTests : IAsyncLifetime
         JsonNode app = (await _server.GetAsync(App)).Body;
         app["spec"]!["free"] = JsonNode.Parse(isWide
             ? $"[{string.Join(',', Enumerable.Repeat(0, 200_000))}]"
-            : new string('[', ApiLimits.ObjectDepth - 1) + new string(']', ApiLimits.ObjectDepth - 1), default, ApiJson.ReadingDocuments);
+            : new string('[', JsonLimits.ObjectDepth - 1) + new string(']', JsonLimits.ObjectDepth - 1), default, ApiJson.ReadingDocuments);
         await StoreAsync(app);
 
         app = (await _server.GetAsync(App)).Body;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using MiniKube.Integration.Tests.Parts;
-using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Integration.Tests.CommandLines;
 

@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Integration.Tests.ApiServer;
 using MiniKube.Machinery.Api.Catalogue;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Integration.Tests.CommandLines;
 

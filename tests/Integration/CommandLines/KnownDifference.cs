@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Integration.Tests.CommandLines;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Integration.Tests.CommandLines;
 

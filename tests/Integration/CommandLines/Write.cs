@@ -2,12 +2,12 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Protobuf;
 using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Integration.Tests.CommandLines;
 

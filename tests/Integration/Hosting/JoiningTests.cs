@@ -3,13 +3,13 @@ using System.Text.Json.Nodes;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Rules;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Certificates;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Integration.Tests.Hosting;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Reflection;
+using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Integration.Tests.Parts;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Twins.Tests.Common;
 

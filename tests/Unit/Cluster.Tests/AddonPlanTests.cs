@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Machinery.Cluster.Addons;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Cluster.Tests;
 

@@ -3,12 +3,12 @@ using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Gateway.Tests.World;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers.Gateways;
+using MiniKube.Machinery.Formats.Yaml;
 using static MiniKube.Gateway.Tests.World.Manifests;
 using GatewayClass = MiniKube.Machinery.Controllers.Gateways.GatewayClass;
 

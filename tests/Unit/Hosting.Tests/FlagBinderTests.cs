@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Hosting.Tests;

@@ -63,12 +63,22 @@ public sealed class SettingsTests
     }
 
     [Theory]
+    [InlineData("failSwapOn: False\nregisterNode: no")]
+    [InlineData("cpuCFSQuota: true\nmemorySwap: {swapBehavior: NoSwap}\nsyncFrequency: 1m0s\nregisterNode: false")]
+    [InlineData("<<: {registerNode: Off}")]
+    public void A_file_is_read_by_the_rules_of_Kubernetes_and_may_state_defaults(string yaml) =>
+        Assert.False(new KubeletConfiguration(yaml).Complete(new KubeletOptions()).RegisterNode);
+
+    [Theory]
     [InlineData("cpuManagerPolicy: static", "cpuManagerPolicy must be none")]
     [InlineData("authentication: {anonymous: {enabled: true}}", "authentication.anonymous.enabled must be false")]
     [InlineData("maxPod: 5\nfeatureGates: {A: true}", "maxPod is not supported; featureGates.A is not supported")]
     [InlineData("clusterDNS: 10.96.0.10", "clusterDNS must be a list")]
     [InlineData("tracing: {endpoint: nowhere}", "tracing.endpoint: Invalid value: \"nowhere\": must be HOST:PORT or dns:///HOST:PORT")]
     [InlineData("tracing: {rate: 1}", "tracing.rate is not supported")]
+    [InlineData("cpuCFSQuota: no", "cpuCFSQuota is not supported")]
+    [InlineData("syncFrequency: 59s", "syncFrequency is not supported")]
+    [InlineData("evictionHard:\n\ta: 1", "error converting YAML to JSON: yaml: line 2: found character that cannot start any token")]
     [InlineData("kind: Pod", "kind must be KubeletConfiguration")]
     public void A_field_that_is_not_honoured_is_refused_by_name(string yaml, string message) =>
         Assert.Equal(message, Assert.Throws<FormatException>(() => new KubeletConfiguration(yaml).Complete(new KubeletOptions())).Message);

@@ -1,6 +1,6 @@
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands.Machines;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Mk.Tests;
 

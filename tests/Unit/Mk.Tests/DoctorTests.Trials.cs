@@ -1,12 +1,12 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Cluster.Observation.Trials;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Mk.Tests;
 

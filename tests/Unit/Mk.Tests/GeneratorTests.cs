@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Mk.Tests;
 

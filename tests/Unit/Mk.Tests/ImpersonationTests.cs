@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Mk.Tests;

@@ -1,5 +1,5 @@
 using MiniKube.Cli.Mk.Commands.Verbs.Changing;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 
 namespace MiniKube.Mk.Tests;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Selectors;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Mk.Tests;
 

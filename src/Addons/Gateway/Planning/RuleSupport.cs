@@ -1,6 +1,6 @@
 using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Machinery.Api.Patterns;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Addons.Gateway.Planning;
 

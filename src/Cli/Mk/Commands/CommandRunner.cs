@@ -9,8 +9,8 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Api.Patch;
-using MiniKube.Machinery.Client.KubeConfigs;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Portability;
 

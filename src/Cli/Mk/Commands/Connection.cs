@@ -3,7 +3,7 @@ using System.CommandLine.Parsing;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Kubeconfigs;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Cli.Mk.Commands;

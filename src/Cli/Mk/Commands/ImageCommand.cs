@@ -49,7 +49,7 @@ public sealed partial class ImageCommand(TimeProvider time)
         var load = await ChooseClusterAsync(result, cancellationToken);
 
         // All are read first, so that a mistake in one of them changes nothing.
-        using var images = new ImageSources(Console.OpenStandardInput);
+        using var images = new ImageSources(StandardInput.Open);
         List<PreparedArchive> archives = [];
         foreach (var source in sources) archives.Add(await images.PrepareAsync(source, alias, cancellationToken));
         var isComplete = true;

@@ -6,7 +6,7 @@ using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Traces;
 using MiniKube.Machinery.Api.Catalogue;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Manifests;
 using MiniKube.Machinery.Hosting.Tracing;

@@ -2,9 +2,9 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Reading;
-using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Manifests;
+using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Testing.Objects;
 

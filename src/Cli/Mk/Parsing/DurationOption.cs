@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Cli.Mk.Parsing;
 
@@ -16,12 +17,7 @@ internal sealed class DurationOption : Option<string>
         DefaultValueFactory = _ => usual;
     }
 
-    public static TimeSpan? TryParse(string text) => text switch
-    {
-        ['-', .. var rest] => -ShortDuration.TryParse(rest),
-        ['+', .. var rest] => ShortDuration.TryParse(rest),
-        _ => ShortDuration.TryParse(text),
-    };
+    public static TimeSpan? TryParse(string text) => GoDuration.TryParse(text, out var span) ? span : null;
 
     /// <summary>A source that is cancelled after that time: at once if it is negative, and never if it is zero.</summary>
     public static CancellationTokenSource Limit(TimeSpan span)

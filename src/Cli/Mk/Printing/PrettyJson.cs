@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Cli.Mk.Printing;
 

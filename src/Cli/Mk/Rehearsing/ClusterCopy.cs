@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Formats;
 using MiniKube.Testing.Exploring;
 
 namespace MiniKube.Cli.Mk.Rehearsing;

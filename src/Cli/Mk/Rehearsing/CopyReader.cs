@@ -4,8 +4,8 @@ using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Reading;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Cluster.Manifests;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Cli.Mk.Rehearsing;
 

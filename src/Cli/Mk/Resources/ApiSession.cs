@@ -3,11 +3,11 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MiniKube.Cli.Mk.Parsing;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Cli.Mk.Resources;
 

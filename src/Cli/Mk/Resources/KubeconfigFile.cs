@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources.Kubeconfigs;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 
 namespace MiniKube.Cli.Mk.Resources;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Cli.Mk.StoreAccess;
 

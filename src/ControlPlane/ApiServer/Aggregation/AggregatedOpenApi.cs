@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.OpenApi;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 

@@ -7,9 +7,8 @@ using Microsoft.AspNetCore.Http.Features;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.ApiServer.Audit;
 
@@ -17,7 +16,7 @@ namespace MiniKube.ControlPlane.ApiServer.Audit;
 internal static class AuditEvent
 {
     /// <summary>Patches, lists and tables wrap objects.</summary>
-    private const int MaxDepth = ApiLimits.ObjectDepth + 4;
+    private const int MaxDepth = JsonLimits.ObjectDepth + 4;
 
     private const int MaxUserAgent = 1024;
     private const int MaxForwardedAddresses = 32;

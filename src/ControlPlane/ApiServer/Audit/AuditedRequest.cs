@@ -6,8 +6,8 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.ControlPlane.ApiServer.Audit;
 

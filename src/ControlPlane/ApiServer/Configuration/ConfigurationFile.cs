@@ -3,8 +3,9 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Api.KubeConfigs;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.ApiServer.Configuration;
@@ -41,7 +42,8 @@ public static class ConfigurationFile
             return read();
         }
         catch (Exception e)
-            when (e is IOException or UnauthorizedAccessException or DecodeException or CryptographicException or ArgumentException)
+            when (e is IOException or UnauthorizedAccessException or DecodeException or CryptographicException or ArgumentException
+                or KubeConfigException)
         {
             throw new ConfigurationException($"{part}: {e.Message}");
         }

@@ -9,6 +9,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.ApiServer.Registry;
 
@@ -69,7 +70,7 @@ public static class DocumentRules
             throw ApiErrors.RequestEntityTooLarge($"the object has {bytes} bytes with its defaults, limit is {ApiLimits.ObjectBytes}");
         if (!extent.IsDecodable && (old is null || JsonExtent.ExceedsLimitsFurther(obj.Document, old.Document)))
             throw ApiErrors.RequestEntityTooLarge(
-                $"the object has more than {ApiLimits.ObjectDepth} levels or {ApiLimits.ObjectValues} values with its defaults");
+                $"the object has more than {JsonLimits.ObjectDepth} levels or {JsonLimits.ObjectValues} values with its defaults");
         // The server adds managedFields and finalizers after this check, so a stored list can be longer.
         if (isStrict && extent.LongestList is > ApiLimits.ListItems and var items && !resource.Schema.IsStructural
             && items > JsonExtent.Of(old?.Document).LongestList)

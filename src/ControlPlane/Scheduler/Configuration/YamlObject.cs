@@ -1,16 +1,16 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Hosting.Options;
-using YamlDotNet.RepresentationModel;
 
 namespace MiniKube.ControlPlane.Scheduler.Configuration;
 
 /// <summary>A YAML mapping that refuses unknown keys.</summary>
-public sealed class YamlObject(YamlMappingNode node, string path)
+public sealed class YamlObject(JsonObject node, string path)
 {
     private readonly HashSet<string> _read = new(StringComparer.Ordinal);
 
@@ -19,7 +19,7 @@ public sealed class YamlObject(YamlMappingNode node, string path)
     public string? Text(string key) => Node(key) switch
     {
         null => null,
-        YamlScalarNode scalar => scalar.Value,
+        JsonValue scalar => scalar.ToString(),
         _ => throw new ConfigurationException($"{At(key)} must be a value"),
     };
 
@@ -61,7 +61,7 @@ public sealed class YamlObject(YamlMappingNode node, string path)
     public YamlObject? Object(string key) => Node(key) switch
     {
         null => null,
-        YamlMappingNode map => new YamlObject(map, At(key)),
+        JsonObject map => new YamlObject(map, At(key)),
         _ => throw new ConfigurationException($"{At(key)} must be an object"),
     };
 
@@ -70,11 +70,9 @@ public sealed class YamlObject(YamlMappingNode node, string path)
         where T : ApiRecord
     {
         if (Node(key) is not { } value) return null;
-        var text = new StringWriter();
-        new YamlStream(new YamlDocument(value)).Save(text, assignAnchors: false);
         try
         {
-            return ApiJson.FromDocument<T>(YamlDocuments.Parse(text.ToString()).Single());
+            return ApiJson.FromDocument<T>(value);
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
@@ -85,8 +83,7 @@ public sealed class YamlObject(YamlMappingNode node, string path)
     public IReadOnlySet<string> Texts(string key) => Node(key) switch
     {
         null => new HashSet<string>(),
-        YamlSequenceNode list when list.All(i => i is YamlScalarNode) =>
-            list.Select(i => ((YamlScalarNode)i).Value ?? "").ToHashSet(StringComparer.Ordinal),
+        JsonArray list when list.All(i => i is JsonValue) => list.Select(i => i!.ToString()).ToHashSet(StringComparer.Ordinal),
         _ => throw new ConfigurationException($"{At(key)} must be a list of values"),
     };
 
@@ -105,8 +102,8 @@ public sealed class YamlObject(YamlMappingNode node, string path)
     public IEnumerable<YamlObject> List(string key) => Node(key) switch
     {
         null => [],
-        YamlSequenceNode list =>
-            list.Select((item, i) => item is YamlMappingNode map
+        JsonArray list =>
+            list.Select((item, i) => item is JsonObject map
                 ? new YamlObject(map, $"{At(key)}[{i}]")
                 : throw new ConfigurationException($"{At(key)}[{i}] must be an object")),
         _ => throw new ConfigurationException($"{At(key)} must be a list"),
@@ -128,22 +125,20 @@ public sealed class YamlObject(YamlMappingNode node, string path)
     /// <exception cref="ConfigurationException">The mapping has a key that was not read.</exception>
     public void RefuseOthers()
     {
-        foreach (var key in node.Children.Keys.OfType<YamlScalarNode>().Select(k => k.Value ?? ""))
+        foreach (var key in Keys)
         {
             if (!_read.Contains(key))
                 throw new ConfigurationException($"unknown field \"{At(key)}\"");
         }
     }
 
-    public IEnumerable<string> Keys => node.Children.Keys.OfType<YamlScalarNode>().Select(k => k.Value ?? "");
+    public IEnumerable<string> Keys => node.Select(member => member.Key);
 
     private string At(string key) => path.Length == 0 ? key : $"{path}.{key}";
 
-    private YamlNode? Node(string key)
+    private JsonNode? Node(string key)
     {
         _read.Add(key);
-        return node.Children.TryGetValue(key, out var value) && value is not YamlScalarNode { Value: null or "" or "null" or "~" }
-            ? value
-            : null;
+        return node[key] is JsonValue value && value.ToString() == "" ? null : node[key];
     }
 }

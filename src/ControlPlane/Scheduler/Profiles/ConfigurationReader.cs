@@ -1,9 +1,10 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.ControlPlane.Scheduler.Queue;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 using MiniKube.Machinery.Hosting.Options;
-using YamlDotNet.Core;
-using YamlDotNet.RepresentationModel;
 
 namespace MiniKube.ControlPlane.Scheduler.Profiles;
 
@@ -22,7 +23,7 @@ public static class ConfigurationReader
             using var reader = new StreamReader(path);
             return Read(reader);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or YamlException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or DecodeException)
         {
             throw new ConfigurationException($"failed to load config file {path}: {e.Message}");
         }
@@ -30,9 +31,7 @@ public static class ConfigurationReader
 
     public static SchedulerConfiguration Read(TextReader reader)
     {
-        var stream = new YamlStream();
-        stream.Load(reader);
-        if (stream.Documents.Count == 0 || stream.Documents[0].RootNode is not YamlMappingNode map)
+        if (YamlDocuments.ParseFirst(reader.ReadToEnd(), out _) is not JsonObject map)
             throw new ConfigurationException("the configuration is empty");
         var root = new YamlObject(map, "");
         if (root.Text("apiVersion") != ApiVersion || root.Text("kind") != "KubeSchedulerConfiguration")

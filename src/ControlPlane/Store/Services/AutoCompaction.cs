@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.Store.Auth;
 using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.State;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.Store.Services;
 

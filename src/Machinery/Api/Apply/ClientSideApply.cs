@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Apply;
 

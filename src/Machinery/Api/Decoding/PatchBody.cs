@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Decoding;
 
@@ -11,7 +12,7 @@ namespace MiniKube.Machinery.Api.Decoding;
 public sealed class PatchBody
 {
     /// <summary>A JSON patch wraps what it adds in a list and an operation.</summary>
-    private const int MaxDepth = ApiLimits.ObjectDepth + 2;
+    private const int MaxDepth = JsonLimits.ObjectDepth + 2;
     private readonly string _mediaType;
     private readonly JsonNode? _patch;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Patch;
 
@@ -87,8 +88,8 @@ public static class JsonPatch
 
     private static void CheckDepth(string[] path, JsonNode? value)
     {
-        if (path.Length + JsonExtent.Of(value).Depth > ApiLimits.ObjectDepth)
-            throw TooLarge($"the patched object exceeds the max depth of {ApiLimits.ObjectDepth}");
+        if (path.Length + JsonExtent.Of(value).Depth > JsonLimits.ObjectDepth)
+            throw TooLarge($"the patched object exceeds the max depth of {JsonLimits.ObjectDepth}");
     }
 
     private static JsonNode? Add(JsonNode? root, string[] path, JsonNode? value)

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Protobuf;
 
@@ -24,7 +25,7 @@ public sealed class ProtobufReader
 
     private JsonObject ReadObject(ReadOnlySpan<byte> message, ProtobufType schema)
     {
-        if (++_depth > 2 * ApiLimits.ObjectDepth) // schemas of definitions are recursive, and their items are wrapped in another message
+        if (++_depth > 2 * JsonLimits.ObjectDepth) // schemas of definitions are recursive, and their items are wrapped in another message
             throw new DecodeException("exceeded max depth");
         var obj = new JsonObject(ApiJson.Nodes);
         ReadInto(obj, message, schema.Fields, inside: 0);
@@ -143,8 +144,8 @@ public sealed class ProtobufReader
 
     private void CountValue()
     {
-        if (++_values > ApiLimits.ObjectValues)
-            throw new DecodeException($"more than {ApiLimits.ObjectValues} values");
+        if (++_values > JsonLimits.ObjectValues)
+            throw new DecodeException($"more than {JsonLimits.ObjectValues} values");
     }
 
     private JsonNode? WithContentCounted(JsonNode? value)

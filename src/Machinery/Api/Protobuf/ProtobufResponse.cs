@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Protobuf;
 

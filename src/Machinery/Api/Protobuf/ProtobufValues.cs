@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Protobuf;
 
@@ -36,7 +37,7 @@ public static class ProtobufValues
                 break;
             values += 1 + node switch
             {
-                { Type: SchemaType.Object, AllowsOtherValues: false } when depth < 2 * ApiLimits.ObjectDepth =>
+                { Type: SchemaType.Object, AllowsOtherValues: false } when depth < 2 * JsonLimits.ObjectDepth =>
                     InMessage(content, node.Fields, limit - values, depth + 1),
                 { Type: SchemaType.String or SchemaType.Bytes or SchemaType.Any } => 0,
                 { Type: SchemaType.Map, Element.Node.IsContainer: false } => 0,

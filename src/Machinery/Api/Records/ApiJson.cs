@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Records;
 
@@ -10,17 +11,17 @@ namespace MiniKube.Machinery.Api.Records;
 public static class ApiJson
 {
     /// <summary>For readers of what a server sends or a store holds; the default follows fewer levels.</summary>
-    public static readonly JsonReaderOptions Reading = new() { MaxDepth = ApiLimits.ReaderDepth };
+    public static readonly JsonReaderOptions Reading = new() { MaxDepth = JsonLimits.ReaderDepth };
 
     /// <summary>As <see cref="Reading"/>, for documents and nodes.</summary>
-    public static readonly JsonDocumentOptions ReadingDocuments = new() { MaxDepth = ApiLimits.ReaderDepth };
+    public static readonly JsonDocumentOptions ReadingDocuments = new() { MaxDepth = JsonLimits.ReaderDepth };
 
     /// <summary>The default options. A node without options searches its ancestors for them on each access.</summary>
     public static JsonNodeOptions Nodes => default;
 
     /// <summary>For writing documents. Quotes and other characters stay readable; nothing of ours is embedded in HTML.</summary>
     public static JsonSerializerOptions Options { get; } =
-        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = ApiLimits.ReaderDepth };
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = JsonLimits.ReaderDepth };
 
     public static byte[] Serialize(object? record)
     {

@@ -5,6 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Records;
 

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Schema;
 
@@ -19,24 +20,24 @@ public readonly record struct JsonExtent(long Bytes, int Depth)
 
     /// <summary>Whether an object of this extent can be decoded, which every patch and update has to do, also once the server has added its
     /// resourceVersion and marked it for deletion.</summary>
-    public bool IsDecodable => Depth <= ApiLimits.ObjectDepth && Values <= ApiLimits.ObjectValues - AddedByServer;
+    public bool IsDecodable => Depth <= JsonLimits.ObjectDepth && Values <= JsonLimits.ObjectValues - AddedByServer;
 
     /// <summary>Whether an update goes further beyond the limits of <see cref="IsDecodable"/>. What is too deep must stay in its place.
     /// Otherwise users could move it into a field that conversion nests, and gain more levels with each update.</summary>
     public static bool ExceedsLimitsFurther(JsonNode now, JsonNode before) =>
-        Of(now).Values > Math.Max(ApiLimits.ObjectValues - AddedByServer, Of(before).Values) || AddsLevels(now, before, depth: 0);
+        Of(now).Values > Math.Max(JsonLimits.ObjectValues - AddedByServer, Of(before).Values) || AddsLevels(now, before, depth: 0);
 
     private static bool AddsLevels(JsonNode? now, JsonNode? before, int depth) => (now, before) switch
     {
         (JsonObject members, JsonObject old) => members.Any(m => AddsLevels(m.Value, old[m.Key], depth + 1)),
         (JsonArray items, JsonArray old) => items.Index().Any(i => AddsLevels(i.Item, old.ElementAtOrDefault(i.Index), depth + 1)),
-        _ => now is JsonObject or JsonArray && depth + Of(now).Depth > ApiLimits.ObjectDepth,
+        _ => now is JsonObject or JsonArray && depth + Of(now).Depth > JsonLimits.ObjectDepth,
     };
 
     /// <summary>The limits of depth and values for an update. Conversions and new defaults can take a stored object beyond the usual ones,
     /// and it must still be able to lose its finalizers.</summary>
     public static JsonExtent MostAfter(JsonExtent? stored) =>
-        new(0, Math.Max(ApiLimits.ObjectDepth, stored?.Depth ?? 0)) { Values = Math.Max(ApiLimits.ObjectValues, stored?.Values ?? 0) };
+        new(0, Math.Max(JsonLimits.ObjectDepth, stored?.Depth ?? 0)) { Values = Math.Max(JsonLimits.ObjectValues, stored?.Values ?? 0) };
 
     public static JsonExtent Of(JsonNode? node)
     {

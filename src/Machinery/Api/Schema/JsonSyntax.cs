@@ -1,4 +1,5 @@
 using System.Text;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Schema;
 
@@ -6,7 +7,7 @@ namespace MiniKube.Machinery.Api.Schema;
 /// after a reader has refused the text, so it is written for clarity, not speed.</summary>
 public static class JsonSyntax
 {
-    public static readonly string TooDeep = $"exceeded max depth of {ApiLimits.ObjectDepth}";
+    public static readonly string TooDeep = $"exceeded max depth of {JsonLimits.ObjectDepth}";
 
     /// <summary>Null if no fault is found.</summary>
     public static string? Describe(ReadOnlySpan<byte> text)
@@ -22,7 +23,7 @@ public static class JsonSyntax
     {
         Blank(text, ref at);
         if (at >= text.Length) return End;
-        if (depth >= ApiLimits.ObjectDepth && text[at] is (byte)'{' or (byte)'[') return TooDeep;
+        if (depth >= JsonLimits.ObjectDepth && text[at] is (byte)'{' or (byte)'[') return TooDeep;
         switch (text[at])
         {
             case (byte)'{': return Members(text, ref at, depth);

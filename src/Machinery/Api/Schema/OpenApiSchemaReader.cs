@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Patterns;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Schema;
 

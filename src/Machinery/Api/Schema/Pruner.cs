@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Schema;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Schema;
 
@@ -8,7 +9,7 @@ namespace MiniKube.Machinery.Api.Schema;
 public static class StrictDecoder
 {
     /// <summary>More problems than this are not collected.</summary>
-    internal const int MaxProblems = 100;
+    internal const int MaxProblems = JsonLimits.Problems;
 
     /// <exception cref="DecodeException">The body is not JSON or does not fit the schema.</exception>
     public static Decoded Decode(ReadOnlySpan<byte> utf8, SchemaNode schema, JsonExtent? stored = null)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Records;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Selectors;
 
@@ -59,9 +60,9 @@ public sealed class JsonPathExpression
             }
         }
 
-        return steps.Count <= ApiLimits.ReaderDepth
+        return steps.Count <= JsonLimits.ReaderDepth
             ? new JsonPathExpression(steps, fromRoot)
-            : throw new FormatException($"a path can have at most {ApiLimits.ReaderDepth} steps");
+            : throw new FormatException($"a path can have at most {JsonLimits.ReaderDepth} steps");
     }
 
     public IEnumerable<JsonNode?> Select(JsonNode root, JsonNode? current)

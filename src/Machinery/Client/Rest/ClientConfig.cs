@@ -1,5 +1,5 @@
 using System.Net;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 
 namespace MiniKube.Machinery.Client.Rest;
 

@@ -1,7 +1,7 @@
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Client.KubeConfigs;
 
 namespace MiniKube.Machinery.Client.Rest;
 

@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 
 namespace MiniKube.Machinery.Client.Rest;
 

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Limits;
 
 namespace MiniKube.Machinery.Client.Rest;
@@ -16,7 +17,7 @@ public static class ResponseLimits
     };
 
     /// <summary>For <see cref="KubeClientOptions.MaxResponseValues"/>.</summary>
-    public static readonly Limit Values = new("controller-response-values", ApiLimits.ObjectValues, "values")
+    public static readonly Limit Values = new("controller-response-values", JsonLimits.ObjectValues, "values")
     {
         IsForTenants = true,
         Rule = "The JSON values in such a response from `/apis/`: the metrics of about 7,000 pods. The controller asks again later.",

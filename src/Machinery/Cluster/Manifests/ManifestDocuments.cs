@@ -2,10 +2,10 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Machinery.Cluster.Manifests;
 
@@ -47,7 +47,7 @@ public static partial class ManifestDocuments
             if (!reader.Read() || reader.TokenType is not (JsonTokenType.StartObject or JsonTokenType.StartArray or JsonTokenType.Null))
                 return false;
             reader.Skip();
-            document = JsonTree.Parse(text.AsSpan(offset, (int)reader.BytesConsumed), repeated: [], ApiLimits.ReaderDepth, int.MaxValue);
+            document = JsonTree.Parse(text.AsSpan(offset, (int)reader.BytesConsumed), repeated: [], JsonLimits.ReaderDepth, int.MaxValue);
             offset += (int)reader.BytesConsumed;
             return true;
         }

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Cluster.Manifests;
 

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Coordination;
-using MiniKube.Machinery.Client.KubeConfigs;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Observation;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Machinery.Cluster.Pki;

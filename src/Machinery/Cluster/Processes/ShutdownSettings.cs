@@ -1,6 +1,7 @@
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 using MiniKube.Machinery.Hosting.Options;
-using YamlDotNet.Core;
-using YamlDotNet.RepresentationModel;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
@@ -24,13 +25,10 @@ internal sealed record ShutdownSettings(string Node, int GraceSeconds)
     {
         try
         {
-            var yaml = new YamlStream();
-            yaml.Load(new StringReader(File.ReadAllText(file)));
-            return yaml.Documents is [{ RootNode: YamlMappingNode fields }, ..]
-                && fields.Children.TryGetValue("shutdownGracePeriod", out var node)
-                && node.ToString() is not ("" or "0s" or "null") and var period ? period : null;
+            var period = (YamlDocuments.ReadFile(file) as JsonObject)?["shutdownGracePeriod"]?.ToString();
+            return period is "" or "0s" ? null : period;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or YamlException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or DecodeException)
         {
             return null;
         }

@@ -1,5 +1,6 @@
-using YamlDotNet.Core;
-using YamlDotNet.RepresentationModel;
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Machinery.Hosting.Options;
 
@@ -10,14 +11,14 @@ internal static class FlagFile
     public static IReadOnlyDictionary<string, IReadOnlyList<string>> Read(string path, IReadOnlySet<string> known)
     {
         var settings = new Dictionary<string, IReadOnlyList<string>>();
-        foreach (var (key, value) in Root(path))
+        foreach (var (name, value) in Root(path))
         {
-            var name = ((YamlScalarNode)key).Value ?? "";
             if (!known.Contains(name)) throw new FlagException($"unknown setting \"{name}\" in {path}");
             settings[name] = value switch
             {
-                YamlScalarNode scalar => [scalar.Value ?? ""],
-                YamlSequenceNode list => [.. list.Select(item => (item as YamlScalarNode)?.Value ?? throw Shape(path, name))],
+                null => [""],
+                JsonValue scalar => [scalar.ToString()],
+                JsonArray list => [.. list.Select(item => (item as JsonValue)?.ToString() ?? throw Shape(path, name))],
                 _ => throw Shape(path, name),
             };
         }
@@ -25,19 +26,14 @@ internal static class FlagFile
         return settings;
     }
 
-    private static IDictionary<YamlNode, YamlNode> Root(string path)
+    private static JsonObject Root(string path)
     {
         try
         {
-            using var reader = new StreamReader(path);
-            var stream = new YamlStream();
-            stream.Load(reader);
-            if (stream.Documents.Count == 0) return new Dictionary<YamlNode, YamlNode>();
-            return stream.Documents[0].RootNode is YamlMappingNode map
-                ? map.Children
-                : throw new FlagException($"{path} is not a YAML mapping of flag names to values");
+            var document = YamlDocuments.ReadFile(path) ?? new JsonObject();
+            return document as JsonObject ?? throw new FlagException($"{path} is not a YAML mapping of flag names to values");
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or YamlException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or DecodeException)
         {
             throw new FlagException($"failed to load config file {path}: {e.Message}");
         }

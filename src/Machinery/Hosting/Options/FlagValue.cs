@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Hosting.Options;
 

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Node.Kubelet.Certificates;

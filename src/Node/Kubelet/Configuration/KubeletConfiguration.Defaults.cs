@@ -23,7 +23,7 @@ public sealed partial class KubeletConfiguration
         {
             if (!Defaultable.TryGetValue(name, out var flag))
                 throw new FormatException($"--default-flags cannot name {name}, only {string.Join(", ", Defaultable.Keys)}");
-            if (_root.Children.TryGetValue(flag.Field, out var value) && !Unset.Contains(value.ToString())) flags = flag.Remove(flags);
+            if (!Unset.Contains($"{_root[flag.Field]}")) flags = flag.Remove(flags);
         }
         return flags;
     }

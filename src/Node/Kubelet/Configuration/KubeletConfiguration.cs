@@ -1,7 +1,9 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
-using YamlDotNet.RepresentationModel;
 
 namespace MiniKube.Node.Kubelet.Configuration;
 
@@ -31,25 +33,23 @@ public sealed partial class KubeletConfiguration
     };
 
     /// <summary>kubeadm writes these for fields that are not set.</summary>
-    private static readonly string[] Unset = ["", "0s", "null"];
+    private static readonly string[] Unset = ["", "0s"];
 
-    private readonly YamlMappingNode _root = [];
+    private readonly JsonObject _root;
     private readonly HashSet<string> _read = new(StringComparer.Ordinal);
 
     /// <exception cref="FormatException">The text is not YAML.</exception>
     public KubeletConfiguration(string yaml)
     {
-        var stream = new YamlStream();
         try
         {
-            stream.Load(new StringReader(yaml));
+            var document = YamlDocuments.ParseFirst(yaml, out _) ?? new JsonObject();
+            _root = document as JsonObject ?? throw new FormatException("no KubeletConfiguration in the file");
         }
-        catch (YamlDotNet.Core.YamlException e)
+        catch (DecodeException e)
         {
-            throw new FormatException($"invalid YAML: {e.Message}", e);
+            throw new FormatException(e.Message, e);
         }
-        if (stream.Documents.Count > 0)
-            _root = stream.Documents[0].RootNode as YamlMappingNode ?? throw new FormatException("no KubeletConfiguration in the file");
     }
 
     /// <summary>The options with the values of the file where no flag is given.</summary>
@@ -75,7 +75,7 @@ public sealed partial class KubeletConfiguration
             HealthzPort = Or(flags.HealthzPort, Number("healthzPort")),
             ClusterDns = Or(flags.ClusterDns, List("clusterDNS")),
             ClusterDomain = Or(flags.ClusterDomain, Text("clusterDomain")),
-            ResolvConf = Or(flags.ResolvConf, Text("resolvConf") ?? (_root.Children.ContainsKey("resolvConf") ? "/dev/null" : null)),
+            ResolvConf = Or(flags.ResolvConf, Text("resolvConf") ?? (_root["resolvConf"] is not null ? "/dev/null" : null)),
             MaxPods = Or(flags.MaxPods, Number("maxPods")),
             PodMaxPids = Or(flags.PodMaxPids, Number("podPidsLimit")),
             NodeStatusUpdateFrequency = Or(flags.NodeStatusUpdateFrequency, Span("nodeStatusUpdateFrequency")),
@@ -95,7 +95,7 @@ public sealed partial class KubeletConfiguration
     /// <summary>An empty section turns tracing on, with the defaults.</summary>
     private TraceExport? Tracing()
     {
-        if (!_root.Children.TryGetValue("tracing", out var section) || section is not YamlMappingNode) return null;
+        if (_root["tracing"] is not JsonObject) return null;
         var (endpoint, rate) = (Text("tracing.endpoint"), Number("tracing.samplingRatePerMillion"));
         try
         {
@@ -111,13 +111,13 @@ public sealed partial class KubeletConfiguration
     private static T Or<T>(T flag, T field) => flag ?? field;
 
     /// <param name="path">Nested fields are separated by dots.</param>
-    private string? Text(string path) => Find<YamlScalarNode>(path, "a value")?.Value is { Length: > 0 } text ? text : null;
+    private string? Text(string path) => Find<JsonValue>(path, "a value")?.ToString() is { Length: > 0 } text ? text : null;
 
-    private string[]? List(string path) => Find<YamlSequenceNode>(path, "a list")?.Select(item => item.ToString()).ToArray();
+    private string[]? List(string path) => Find<JsonArray>(path, "a list")?.Select(item => $"{item}").ToArray();
 
     /// <summary>Returns the entries of a map in the form of a flag, such as <c>memory.available&lt;100Mi</c>.</summary>
     private string[]? Pairs(string path, char separator) =>
-        Find<YamlMappingNode>(path, "a map")?.Select(entry => $"{entry.Key}{separator}{entry.Value}").ToArray();
+        Find<JsonObject>(path, "a map")?.Select(entry => $"{entry.Key}{separator}{entry.Value}").ToArray();
 
     private int? Number(string path) => Text(path) is not { } text ? null
         : int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : throw Wrong(path, text, "a number");
@@ -129,24 +129,26 @@ public sealed partial class KubeletConfiguration
     private TimeSpan? Span(string path) => Text(path) is not { } text || Unset.Contains(text) ? null
         : GoDuration.TryParse(text, out var span) ? span : throw Wrong(path, text, "a duration");
 
-    private IEnumerable<string> Unread(YamlNode node, string path) => node switch
+    private IEnumerable<string> Unread(JsonNode? node, string path) => node switch
     {
         _ when _read.Contains(path) => [],
-        YamlMappingNode fields => fields.SelectMany(field => Unread(field.Value, $"{path}.{field.Key}".TrimStart('.'))),
-        YamlSequenceNode { Children.Count: 0 } => [],
-        YamlScalarNode { Value: var value } when Unset.Contains(value) || value == Fixed.GetValueOrDefault(path) => [],
+        JsonObject fields => fields.SelectMany(field => Unread(field.Value, $"{path}.{field.Key}".TrimStart('.'))),
+        null or JsonArray { Count: 0 } => [],
+        JsonValue value when IsWithoutEffect(path, value.ToString()) => [],
         _ => [Fixed.TryGetValue(path, out var only) ? $"{path} must be {only}" : $"{path} is not supported"],
     };
 
+    private static bool IsWithoutEffect(string path, string value) =>
+        Unset.Contains(value) || value == Fixed.GetValueOrDefault(path) || DefaultFields.IsDefault(path, value);
+
     private T? Find<T>(string path, string what)
-        where T : YamlNode
+        where T : JsonNode
     {
         _read.Add(path);
-        YamlNode? node = _root;
-        foreach (var name in path.Split('.'))
-            node = node is YamlMappingNode map && map.Children.TryGetValue(name, out var child) ? child : null;
-        return node is null or YamlScalarNode { Value: "" or "null" } ? null
-            : node as T ?? throw new FormatException($"{path} must be {what}");
+        JsonNode? node = _root;
+        foreach (var name in path.Split('.')) node = (node as JsonObject)?[name];
+        var isEmpty = node is null || (node is JsonValue && node.ToString() == "");
+        return isEmpty ? null : node as T ?? throw new FormatException($"{path} must be {what}");
     }
 
     private static FormatException Wrong(string path, string text, string what) => new($"{path}: \"{text}\" is not {what}");

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Resources;

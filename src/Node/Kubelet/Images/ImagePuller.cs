@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Tracing;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Runtime;
@@ -240,6 +241,6 @@ public sealed class ImagePuller(
     private string Seconds(long since)
     {
         var milliseconds = (long)time.GetElapsedTime(since).TotalMilliseconds;
-        return milliseconds is > 0 and < 1000 ? $"{milliseconds}ms" : Duration.Text(TimeSpan.FromMilliseconds(milliseconds));
+        return milliseconds is > 0 and < 1000 ? $"{milliseconds}ms" : GoDuration.Format(TimeSpan.FromMilliseconds(milliseconds));
     }
 }

@@ -1,6 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Machinery.Portability;
 using Tomlyn;

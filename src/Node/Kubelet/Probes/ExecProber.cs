@@ -1,5 +1,6 @@
 using System.Text;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Formats;
 using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Runtime;
 
@@ -42,7 +43,7 @@ public sealed class ExecProber(IContainerCommands commands) : IProber
         catch (TimeoutException)
         {
             return ProbeOutcome.Failure(
-                $"command timed out: {GoText.Quote(string.Join(' ', command))} timed out after {Duration.Text(timeout)}");
+                $"command timed out: {GoText.Quote(string.Join(' ', command))} timed out after {GoDuration.Format(timeout)}");
         }
         catch (RuntimeException e)
         {

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Grpc.Health.V1;
+using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Node.Kubelet.Model;
 
@@ -40,9 +41,9 @@ public sealed class GrpcProber(TimeProvider time) : IProber
                     ProbeOutcome.Failure(
                         $"error: this server does not implement the grpc health protocol (grpc.health.v1.Health): {e.Status.Detail}"),
                 StatusCode.DeadlineExceeded =>
-                    ProbeOutcome.Failure($"timeout: health rpc did not complete within {Duration.Text(timeout)}"),
+                    ProbeOutcome.Failure($"timeout: health rpc did not complete within {GoDuration.Format(timeout)}"),
                 StatusCode.Unavailable when e.Status.DebugException is not null =>
-                    ProbeOutcome.Failure($"timeout: failed to connect service \"{host}:{action.Port}\" within {Duration.Text(timeout)}: "
+                    ProbeOutcome.Failure($"timeout: failed to connect service \"{host}:{action.Port}\" within {GoDuration.Format(timeout)}: "
                         + "context deadline exceeded"),
                 _ => ProbeOutcome.Failure($"error: health rpc probe failed: rpc error: code = {e.StatusCode} desc = {e.Status.Detail}"),
             };

@@ -3,6 +3,7 @@ using Containerd.Contents.V1;
 using Containerd.Leases.V1;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Machinery.Formats;
 using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Runtime;
@@ -43,7 +44,7 @@ internal sealed class PullWatchdog(GrpcChannel channel, RuntimeProcess process, 
         if (pulling.IsCanceled)
         {
             await stall;
-            var timeout = Duration.Text(CheckInterval * MaxIdleChecks);
+            var timeout = GoDuration.Format(CheckInterval * MaxIdleChecks);
             throw new RuntimeException("DeadlineExceeded", $"the pull made no progress for {timeout}");
         }
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Protobuf;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Node.Simulator.Running;
 

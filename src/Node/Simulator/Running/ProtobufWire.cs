@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Protobuf;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Node.Simulator.Running;
 

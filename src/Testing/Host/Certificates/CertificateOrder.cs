@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Testing.Host.Certificates;
 

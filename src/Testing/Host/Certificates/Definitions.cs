@@ -3,8 +3,8 @@ using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Testing.Host.Certificates;
 

@@ -5,7 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Cluster.Manifests;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Testing.Host.Faults;
 

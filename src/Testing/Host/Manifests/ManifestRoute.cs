@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Cluster.Manifests;
+using MiniKube.Machinery.Formats;
 using MiniKube.Testing.Host.Api;
 
 namespace MiniKube.Testing.Host.Manifests;

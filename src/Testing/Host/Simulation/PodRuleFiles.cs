@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Cluster.Manifests;
+using MiniKube.Machinery.Formats;
 using MiniKube.Node.Simulator.Behaviors;
 using MiniKube.Testing.Host.Api;
 

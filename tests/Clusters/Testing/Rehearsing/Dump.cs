@@ -1,5 +1,5 @@
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Cluster.Simulated;
+using MiniKube.Machinery.Formats.Yaml;
 using MiniKube.Testing.Host.Rehearsing;
 using MiniKube.Testing.Host.Serving;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Cluster.Tests.Machine;
 

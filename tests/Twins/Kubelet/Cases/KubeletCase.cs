@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats.Yaml;
 using MiniKube.Twins.Tests.Common;
 
 namespace MiniKube.Twins.Tests.Kubelet.Cases;

@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Api.Tests.Patch;
 
@@ -48,7 +49,7 @@ public class PatchLimitsTests
     [Fact]
     public void Moving_does_not_make_an_object_deeper_than_the_limit()
     {
-        const int Levels = ApiLimits.ObjectDepth * 2 / 3;
+        const int Levels = JsonLimits.ObjectDepth * 2 / 3;
         var chain = string.Concat(Enumerable.Repeat("{\"a\":", Levels)) + "{}" + new string('}', Levels);
         var into = string.Concat(Enumerable.Repeat("/a", Levels));
         Refused(422, "exceeds the max depth", $$"""{"x":{{chain}},"y":{{chain}}}""",

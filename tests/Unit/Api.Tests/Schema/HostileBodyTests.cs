@@ -6,8 +6,9 @@ using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Api.Tests.Schema;
 
@@ -64,8 +65,8 @@ public class HostileBodyTests
     [Fact]
     public void One_depth_holds_for_every_way_in()
     {
-        var deepest = Annotated(Nested(ApiLimits.ObjectDepth - 1));
-        var deeper = Annotated(Nested(ApiLimits.ObjectDepth));
+        var deepest = Annotated(Nested(JsonLimits.ObjectDepth - 1));
+        var deeper = Annotated(Nested(JsonLimits.ObjectDepth));
         Assert.NotNull(BodyDecoder.Decode(Encoding.UTF8.GetBytes(deepest), isYaml: false, Pods, FieldValidation.Ignore));
         Assert.NotNull(BodyDecoder.Decode(Encoding.UTF8.GetBytes(deepest), isYaml: true, Pods, FieldValidation.Ignore));
         foreach (var isYaml in (bool[])[false, true])
@@ -80,7 +81,7 @@ public class HostileBodyTests
     [Fact]
     public void What_is_accepted_can_be_read_in_every_envelope()
     {
-        var fields = Nested(ApiLimits.ObjectDepth - 4);
+        var fields = Nested(JsonLimits.ObjectDepth - 4);
         var body = $$"""{"metadata":{"managedFields":[{"fieldsV1":{{fields}} }] } }""";
         var pod = BodyDecoder.Decode(Encoding.UTF8.GetBytes(body), isYaml: false, Pods, FieldValidation.Strict).ToJsonString();
         using var row = JsonDocument.Parse($$"""{"type":"ADDED","object":{"kind":"Table","rows":[{"object":{{pod}} }] } }""",
@@ -124,10 +125,10 @@ public class HostileBodyTests
     [InlineData("""{"metadata":{"finalizers":[""", "null,", "null]}}")]
     public void A_body_has_a_bounded_number_of_values(string head, string value, string tail)
     {
-        var body = Encoding.UTF8.GetBytes(head + string.Concat(Enumerable.Repeat(value, ApiLimits.ObjectValues)) + tail);
+        var body = Encoding.UTF8.GetBytes(head + string.Concat(Enumerable.Repeat(value, JsonLimits.ObjectValues)) + tail);
         var error = Assert.Throws<StatusException>(() => BodyDecoder.Decode(body, isYaml: false, Pods, FieldValidation.Ignore));
         Assert.Equal(400, error.Code);
-        Assert.Contains($"more than {ApiLimits.ObjectValues} values", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"more than {JsonLimits.ObjectValues} values", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

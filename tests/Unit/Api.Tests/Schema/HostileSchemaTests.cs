@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Api.Tests.Schema;
 

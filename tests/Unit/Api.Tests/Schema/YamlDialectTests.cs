@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Api.Tests.Schema;
 
@@ -82,7 +82,7 @@ public sealed class YamlDialectTests
     {
         var deep = new string('[', 256) + new string(']', 256);
         Assert.Equal(deep, Read(deep));
-        var count = ApiLimits.ObjectValues + 1;
+        var count = JsonLimits.ObjectValues + 1;
         Assert.Equal(count, YamlDocuments.Parse(string.Concat(Enumerable.Repeat("- 1\n", count)))[0].AsArray().Count);
     }
 

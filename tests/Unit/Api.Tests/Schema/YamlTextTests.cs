@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Api.Tests.Schema;
 

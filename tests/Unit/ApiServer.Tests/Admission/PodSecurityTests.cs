@@ -9,8 +9,8 @@ using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Formats.Yaml;
 using MiniKube.Machinery.Hosting.Options;
 using static MiniKube.ApiServer.Tests.Fakes.Requests;
 

@@ -22,6 +22,7 @@ using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ApiServer.Tests.CustomResources;
 
@@ -34,13 +35,13 @@ public sealed partial class CustomObjectTests
     public void Defaults_cannot_add_more_values_than_a_patch_can_read()
     {
         var things = Describe("""{"spec":{"type":"array","items":{"type":"object","properties":{"a":{"type":"integer","default":1}}}}}""");
-        var obj = Thing($"\"spec\":[{string.Join(',', Enumerable.Repeat("{}", ApiLimits.ObjectValues / 2))}]");
+        var obj = Thing($"\"spec\":[{string.Join(',', Enumerable.Repeat("{}", JsonLimits.ObjectValues / 2))}]");
         Assert.Equal(413, Assert.Throws<StatusException>(() => DocumentRules.Default(things, obj)).Code);
     }
 
     [Theory]
-    [InlineData(ApiLimits.ObjectDepth - 3, true)]
-    [InlineData(ApiLimits.ObjectDepth - 2, false)]
+    [InlineData(JsonLimits.ObjectDepth - 3, true)]
+    [InlineData(JsonLimits.ObjectDepth - 2, false)]
     public void Managed_fields_that_a_patch_cannot_read_are_dropped(int depth, bool areKept)
     {
         var obj = Thing("\"spec\":{}");
@@ -50,8 +51,8 @@ public sealed partial class CustomObjectTests
     }
 
     [Theory]
-    [InlineData(ApiLimits.ObjectDepth - 1, 1)]
-    [InlineData(1, ApiLimits.ObjectValues - 10)]
+    [InlineData(JsonLimits.ObjectDepth - 1, 1)]
+    [InlineData(1, JsonLimits.ObjectValues - 10)]
     public void An_object_at_the_limits_may_grow_in_a_conversion(int depth, int values)
     {
         var original = Thing($"\"a\":{Nested(depth)},\"b\":[{string.Join(',', Enumerable.Repeat(0, values))}]").Document;
@@ -140,19 +141,19 @@ public sealed partial class CustomObjectTests
     {
         var things = Describe("""{"spec":{"type":"array","items":{"type":"integer"}}}""");
         ApiObject With(int values) => Thing($"\"spec\":[{string.Join(',', Enumerable.Repeat(0, values - 6))}]");
-        Assert.Throws<StatusException>(() => DocumentRules.Default(things, With(ApiLimits.ObjectValues - 4)));
-        DocumentRules.Default(things, With(ApiLimits.ObjectValues - 5));
-        BodyDecoder.Decode(With(ApiLimits.ObjectValues).Document, things.Schema, FieldValidation.Strict);
+        Assert.Throws<StatusException>(() => DocumentRules.Default(things, With(JsonLimits.ObjectValues - 4)));
+        DocumentRules.Default(things, With(JsonLimits.ObjectValues - 5));
+        BodyDecoder.Decode(With(JsonLimits.ObjectValues).Document, things.Schema, FieldValidation.Strict);
     }
 
     [Fact]
     public void An_object_beyond_the_limits_can_be_changed_but_not_exceed_them_further()
     {
         var things = Describe("""{"spec":{"x-kubernetes-preserve-unknown-fields":true}}""");
-        var old = Thing($"\"spec\":{Nested(ApiLimits.ObjectDepth)}");
+        var old = Thing($"\"spec\":{Nested(JsonLimits.ObjectDepth)}");
         var patched = BodyDecoder.Decode(old.Document, things.Schema, FieldValidation.Strict, stored: JsonExtent.Of(old.Document));
         DocumentRules.Default(things, new ApiObject(patched) { Metadata = { Finalizers = ["a/b"] } }, old);
-        Assert.All([$"\"spec\":{Nested(ApiLimits.ObjectDepth + 1)}", $"\"spec\":{{\"moved\":{Nested(ApiLimits.ObjectDepth - 1)}}}"],
+        Assert.All([$"\"spec\":{Nested(JsonLimits.ObjectDepth + 1)}", $"\"spec\":{{\"moved\":{Nested(JsonLimits.ObjectDepth - 1)}}}"],
             members => Assert.Throws<StatusException>(() => DocumentRules.Default(things, Thing(members), old)));
     }
 

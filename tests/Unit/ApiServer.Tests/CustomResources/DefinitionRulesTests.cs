@@ -7,8 +7,8 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.ApiServer.Tests.CustomResources;
 

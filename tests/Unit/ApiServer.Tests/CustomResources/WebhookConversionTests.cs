@@ -19,6 +19,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ApiServer.Tests.CustomResources;
 
@@ -226,7 +227,7 @@ public sealed partial class WebhookConversionTests : IAsyncLifetime
 
     [Theory]
     [InlineData(1, 2 * ApiLimits.BodyBytes)]
-    [InlineData(ApiLimits.ObjectValues, 0)]
+    [InlineData(JsonLimits.ObjectValues, 0)]
     public async Task An_object_that_is_too_large_in_another_version_is_neither_stored_nor_ignored_by_a_policy(int values, int length)
     {
         AddOnConversion(values, length);

@@ -3,8 +3,8 @@ using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.ApiServer.Tests.Fakes;
 

@@ -12,14 +12,15 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ApiServer.Tests.Http;
 
 /// <summary>What came into the store by another way, or before there was a limit.</summary>
 public sealed class UnreadableObjectTests
 {
-    private static readonly string Deep = new string('[', ApiLimits.ObjectDepth * 2) + new string(']', ApiLimits.ObjectDepth * 2);
+    private static readonly string Deep = new string('[', JsonLimits.ObjectDepth * 2) + new string(']', JsonLimits.ObjectDepth * 2);
 
     [Fact]
     public void AnObjectDeeperThanAllowedIsServedAndCanBeChanged()

@@ -6,6 +6,7 @@ using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ApiServer.Tests.Protobuf;
 

@@ -4,9 +4,9 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Protections.Writes;
 using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ApiServer.Tests.Registry;
 
@@ -65,7 +65,7 @@ public sealed class FieldTrackingTests
         var context = Requests.Context(new InMemoryObjects(), "", resource, "patch", user: Requests.User(user, group));
         var (old, padded) = (OwnedBy("stored"), OwnedBy("stored"));
         padded.Edit()["metadata"]!["annotations"] =
-            new JsonObject(Enumerable.Range(0, ApiLimits.ObjectValues / 2).Select(i => KeyValuePair.Create($"{i:x}", (JsonNode?)"")));
+            new JsonObject(Enumerable.Range(0, JsonLimits.ObjectValues / 2).Select(i => KeyValuePair.Create($"{i:x}", (JsonNode?)"")));
 
         DocumentRules.SetManagedFields(context, padded, new FieldTracking(context.Time).Owners(context, padded, old));
         var error = (StatusException?)Record.Exception(() => WriterLimits.Check(context, padded, old));

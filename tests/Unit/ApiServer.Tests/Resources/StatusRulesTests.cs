@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Scenarios;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Patch;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.ApiServer.Tests.Resources;
 

@@ -7,7 +7,7 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.ApiServer.Tests.Resources;
 

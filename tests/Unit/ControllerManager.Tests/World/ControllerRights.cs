@@ -7,8 +7,8 @@ using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Rbac;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.ControllerManager.Tests.World;
 

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Formats;
+
 namespace MiniKube.Kubelet.Tests.Model;
 
 public sealed class BackOffTests
@@ -64,5 +66,5 @@ public sealed class BackOffTests
     [InlineData(300, "5m0s")]
     [InlineData(3600, "1h0m0s")]
     public void Durations_are_printed_as_in_the_field(int seconds, string text) =>
-        Assert.Equal(text, Duration.Text(TimeSpan.FromSeconds(seconds)));
+        Assert.Equal(text, GoDuration.Format(TimeSpan.FromSeconds(seconds)));
 }

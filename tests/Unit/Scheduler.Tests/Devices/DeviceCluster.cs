@@ -4,9 +4,9 @@ using MiniKube.ControlPlane.Scheduler;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Rules;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Devices;
+using MiniKube.Machinery.Formats.Yaml;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Scheduler.Tests.Devices;

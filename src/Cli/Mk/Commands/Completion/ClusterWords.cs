@@ -2,7 +2,7 @@ using System.CommandLine;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;

@@ -2,12 +2,13 @@ using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta.Validation;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Authentication;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 

@@ -4,11 +4,12 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Simulated;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 

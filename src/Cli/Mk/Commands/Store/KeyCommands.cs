@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Unicode;
 using Etcdserverpb;
 using Google.Protobuf;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Grpc.Client;
@@ -136,7 +137,7 @@ internal static class KeyCommands
 
     private static async Task<ByteString> ReadInputAsync(CancellationToken cancellationToken)
     {
-        await using var input = Console.OpenStandardInput();
+        await using var input = StandardInput.Open();
         return await ByteString.FromStreamAsync(input, cancellationToken);
     }
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Commands.Verbs.Config;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 

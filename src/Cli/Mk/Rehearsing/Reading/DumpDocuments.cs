@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Cluster.Manifests;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Cli.Mk.Rehearsing.Reading;
 

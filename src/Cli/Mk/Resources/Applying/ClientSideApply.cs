@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Printing;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Cli.Mk.Resources.Applying;
 

@@ -1,8 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Cli.Mk.Resources.Applying;
 
@@ -32,7 +31,7 @@ public static class LastApplied
         if ((string?)current["metadata"]?["annotations"]?[Annotation] is not { } text) return null;
         try
         {
-            return JsonTree.Parse(Encoding.UTF8.GetBytes(text), repeated: [], ApiLimits.ReaderDepth, int.MaxValue) as JsonObject;
+            return JsonTree.Parse(Encoding.UTF8.GetBytes(text), repeated: [], JsonLimits.ReaderDepth, int.MaxValue) as JsonObject;
         }
         catch (JsonException)
         {

@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Streams;
 

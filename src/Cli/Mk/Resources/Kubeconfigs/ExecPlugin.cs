@@ -5,10 +5,10 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Resources.Kubeconfigs;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Files;
 

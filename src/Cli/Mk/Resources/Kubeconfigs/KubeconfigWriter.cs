@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Printing;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 
 namespace MiniKube.Cli.Mk.Resources.Kubeconfigs;
 

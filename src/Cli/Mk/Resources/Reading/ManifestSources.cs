@@ -29,7 +29,7 @@ public static partial class ManifestSources
 
     /// <summary>The bytes of a file, a URL or standard input.</summary>
     public static Stream Open(string source) =>
-        source == StandardInput ? Console.OpenStandardInput() : IsUrl(source) ? Download(source) : File.OpenRead(source);
+        source == StandardInput ? Parsing.StandardInput.Open() : IsUrl(source) ? Download(source) : File.OpenRead(source);
 
     /// <summary>The text of a result of <see cref="Expand"/>: UTF-8, unless a byte order mark says otherwise.</summary>
     /// <exception cref="CommandException">It cannot be read.</exception>

@@ -9,8 +9,8 @@ using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 
@@ -180,7 +180,7 @@ internal sealed class LenientStrings : JsonConverter<string>
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, Converters = [typeof(LenientStrings)],
-    MaxDepth = ApiLimits.ReaderDepth)]
+    MaxDepth = JsonLimits.ReaderDepth)]
 [JsonSerializable(typeof(AdmissionReview))]
 [JsonSerializable(typeof(StatusSummary))]
 internal sealed partial class AdmissionReviewJson : JsonSerializerContext;

@@ -2,8 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 
@@ -20,7 +19,7 @@ internal static class WebhookAudit
         if (response is null) audit.FailedOpen("mutation", webhook, round, index);
         audit.Annotate(Key("mutation", round, index), Describe(webhook, ("mutated", hasChanged)));
         if (!hasChanged || audit.Decision.Level < AuditLevel.Request) return;
-        var patch = JsonTree.Parse(response!.Patch, repeated: [], ApiLimits.ReaderDepth);
+        var patch = JsonTree.Parse(response!.Patch, repeated: [], JsonLimits.ReaderDepth);
         audit.Annotate(Key("patch", round, index), Describe(webhook, ("patch", patch), ("patchType", "JSONPatch")));
     }
 

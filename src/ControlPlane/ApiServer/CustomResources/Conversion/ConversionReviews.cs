@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 
@@ -74,7 +75,7 @@ internal static class ConversionReviews
         ApiObject now, was = new(original);
         // An object at the limits may grow in another version. If that failed, one user could break the lists of all namespaces.
         var extent = JsonExtent.Of(original);
-        var (depth, values) = (Math.Max(ApiLimits.ObjectDepth, 2 * extent.Depth), Math.Max(ApiLimits.ObjectValues, 2 * extent.Values));
+        var (depth, values) = (Math.Max(JsonLimits.ObjectDepth, 2 * extent.Depth), Math.Max(JsonLimits.ObjectValues, 2 * extent.Values));
         try
         {
             now = new ApiObject(JsonTree.Parse(JsonMarshal.GetRawUtf8Value(converted), repeated: null, depth, values) as JsonObject
@@ -124,6 +125,6 @@ internal sealed record ConversionResponse(string? Uid = null, JsonElement? Conve
 
 internal sealed record ConversionResult(string? Status = null, string? Message = null);
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, MaxDepth = ApiLimits.ReaderDepth)]
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, MaxDepth = JsonLimits.ReaderDepth)]
 [JsonSerializable(typeof(ConversionReview))]
 internal sealed partial class ConversionReviewJson : JsonSerializerContext;

@@ -2,7 +2,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 

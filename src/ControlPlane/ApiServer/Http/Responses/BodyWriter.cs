@@ -8,9 +8,9 @@ using Microsoft.Net.Http.Headers;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Objects.Protections;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Responses;
 
@@ -99,7 +99,7 @@ public static class BodyWriter
     /// object is sent as compact JSON, which is also valid YAML.</summary>
     private static bool MayBeIndented(ReadOnlySpan<byte> json)
     {
-        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = ApiLimits.ReaderDepth });
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = JsonLimits.ReaderDepth });
         long added = 0;
         while (added <= IndentationBytes && reader.Read())
         {

@@ -7,7 +7,8 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Protobuf;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Writing;
 

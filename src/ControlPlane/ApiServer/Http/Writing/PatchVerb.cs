@@ -6,12 +6,12 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Decoding;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Writing;
 
@@ -56,7 +56,7 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
     private static ApiObject Patched(ApiRequest request, PatchBody patch, SchemaNode schema, FieldValidation validation, ApiObject old)
     {
         string before = old.Metadata.ResourceVersion;
-        bool mayExceedLimits = request.Resource.StoredAs?.Converter is not null || old.Json.Length > 2 * ApiLimits.ObjectValues;
+        bool mayExceedLimits = request.Resource.StoredAs?.Converter is not null || old.Json.Length > 2 * JsonLimits.ObjectValues;
         JsonExtent? stored = mayExceedLimits ? JsonExtent.Of(old.Document) : null;
         var patched = new ApiObject(patch.ApplyAndDecode(old.Edit(), schema, validation, request.Context.AddWarning, stored));
         ObjectBody.RequireName(request, patched);

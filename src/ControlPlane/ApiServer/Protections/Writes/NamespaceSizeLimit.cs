@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Protections;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Protections.Writes;
@@ -47,6 +48,6 @@ internal static class NamespaceSizeLimit
         // A pod can make its status large. If the status were refused, the pod would keep its address after it has ended.
         if (isExempt && c.Resource is { Group: "", Resource: "pods" } && obj.As<Pod>().Status is { } status)
             bytes += Math.Min(ApiJson.Serialize(status).Length, ApiLimits.PodStatusBytes);
-        return new(Size, $"because of the annotation {Annotation} of its namespace, this object", bytes, ApiLimits.ObjectValues);
+        return new(Size, $"because of the annotation {Annotation} of its namespace, this object", bytes, JsonLimits.ObjectValues);
     }
 }

@@ -6,6 +6,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Autoscaling;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Autoscaling;
 

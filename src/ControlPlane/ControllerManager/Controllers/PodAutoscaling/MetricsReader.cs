@@ -7,7 +7,7 @@ using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Metrics;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 

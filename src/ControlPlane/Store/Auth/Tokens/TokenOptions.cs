@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.ControlPlane.Store.Auth.Tokens;
 

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Cel.Syntax;
 using MiniKube.Machinery.Api.Cel.Values;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Cel.Checking;
 
@@ -45,7 +46,7 @@ internal sealed partial class Checker
         if (call.Arguments is not [.., LiteralExpression { Value: { Kind: CelKind.String } literal }]) return false;
         return call.Function switch
         {
-            "duration" => !CelDuration.TryParse(literal.AsString, out _),
+            "duration" => !GoDuration.TryParseNanoseconds(literal.AsString, out _),
             "timestamp" => !CelTimestamp.TryParse(literal.AsString, out _),
             "matches" => patterns.Complaint(literal.AsString) is not null,
             _ => false,

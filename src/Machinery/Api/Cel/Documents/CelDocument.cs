@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Cel.Values;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Cel.Documents;
 
@@ -107,7 +108,7 @@ public static class CelDocument
                     ? day
                     : CelValue.Fail($"Invalid date formatted string {text}");
             case "duration":
-                return CelDuration.TryParse(text, out var nanoseconds) || WordDuration.TryParse(text, out nanoseconds)
+                return GoDuration.TryParseNanoseconds(text, out var nanoseconds) || WordDuration.TryParse(text, out nanoseconds)
                     ? CelValue.FromDuration(nanoseconds)
                     : CelValue.Fail($"Invalid duration {text}");
             case "byte":

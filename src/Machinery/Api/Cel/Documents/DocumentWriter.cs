@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Cel.Values;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Cel.Documents;
 
@@ -20,7 +21,7 @@ public sealed class DocumentWriter
     /// <param name="path">The type that an object has at this place; null outside of created objects.</param>
     private JsonNode? Write(in CelValue value, string? path, int depth)
     {
-        if (++_values > ApiLimits.ObjectValues || depth > ApiLimits.ObjectDepth) throw TooLarge();
+        if (++_values > JsonLimits.ObjectValues || depth > JsonLimits.ObjectDepth) throw TooLarge();
         return value.Kind switch
         {
             CelKind.Null => null,

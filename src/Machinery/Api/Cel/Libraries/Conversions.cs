@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Unicode;
 using MiniKube.Machinery.Api.Cel.Costs;
 using MiniKube.Machinery.Api.Cel.Values;
+using MiniKube.Machinery.Formats;
 using static MiniKube.Machinery.Api.Cel.CelOverload;
 
 namespace MiniKube.Machinery.Api.Cel.Libraries;
@@ -114,7 +115,7 @@ internal static class Conversions
     {
         var text = call[0].AsString;
         call.Budget.Work(CelLimits.WorkPerCost * text.Length); // decimal arithmetic for each part
-        return CelDuration.TryParse(text, out var nanoseconds) ? CelValue.FromDuration(nanoseconds) : Failed(call[0], "duration");
+        return GoDuration.TryParseNanoseconds(text, out var nanoseconds) ? CelValue.FromDuration(nanoseconds) : Failed(call[0], "duration");
     }
 
     private static CelValue ToTimestamp(CelValue value) => value.Kind switch

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using MiniKube.Machinery.Api.Cel.Evaluation;
 using MiniKube.Machinery.Api.Cel.Values;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Cel.Libraries;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Cel.Values;
 

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Client.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Joining;
 

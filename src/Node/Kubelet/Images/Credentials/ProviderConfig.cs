@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Node.Kubelet.Images.Credentials;
 

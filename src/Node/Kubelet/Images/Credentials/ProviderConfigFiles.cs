@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Node.Kubelet.Images.Credentials;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Node.Kubelet.Images.Credentials;

@@ -3,12 +3,12 @@ using MiniKube.ControllerManager.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Gateways;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Records;
-using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers.Gateways;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.ControllerManager.Tests.Controllers.Gateways;
 

@@ -6,8 +6,8 @@ using MiniKube.Cli.Mk.Resources.Applying;
 using MiniKube.Cli.Mk.Resources.Choosing;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
-using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Changing;
 

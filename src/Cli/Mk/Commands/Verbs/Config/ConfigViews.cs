@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources.Kubeconfigs;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Config;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using static MiniKube.Machinery.Client.KubeConfigs.KubeConfigDocument;
+using static MiniKube.Machinery.Api.KubeConfigs.KubeConfigDocument;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Config;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Parsing;
-using static MiniKube.Machinery.Client.KubeConfigs.KubeConfigDocument;
+using static MiniKube.Machinery.Api.KubeConfigs.KubeConfigDocument;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Config;
 

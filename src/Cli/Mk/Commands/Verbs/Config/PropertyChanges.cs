@@ -3,7 +3,7 @@ using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using MiniKube.Machinery.Client.KubeConfigs;
+using MiniKube.Machinery.Api.KubeConfigs;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Config;
 

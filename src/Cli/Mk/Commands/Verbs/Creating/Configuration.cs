@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using MiniKube.Cli.Mk.Parsing;
-using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Creating;
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Commands.Verbs.Changing;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Creating;
 

@@ -1,10 +1,11 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api.Records;
+using MiniKube.Machinery.Formats.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
-namespace MiniKube.Machinery.Api.Schema.Yaml;
+namespace MiniKube.Machinery.Api.Schema;
 
 /// <summary>JSON as YAML in the form of Kubernetes: lists are not indented, and text has quotes only where it needs them.</summary>
 public static partial class YamlText

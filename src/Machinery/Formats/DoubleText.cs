@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace MiniKube.Machinery.Api;
+namespace MiniKube.Machinery.Formats;
 
 /// <summary>Doubles as Go prints them: with the fewest digits that read back as the same number.</summary>
-internal static partial class DoubleText
+public static partial class DoubleText
 {
     /// <summary>Reads what Go reads, including <c>Inf</c>, <c>1_000</c> and <c>0x1.8p4</c>. Null if the text is not a number.</summary>
     public static double? Parse(string text)

@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Api.Schema.Yaml;
+namespace MiniKube.Machinery.Formats.Yaml;
 
 /// <summary>Reads anchors, aliases and tags, and resolves the tags of one document.</summary>
 internal sealed class YamlProperties

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace MiniKube.Machinery.Api.Schema.Yaml;
+namespace MiniKube.Machinery.Formats.Yaml;
 
 /// <summary>Reads literal (<c>|</c>) and folded (<c>&gt;</c>) scalars.</summary>
 internal static class YamlBlockScalars

@@ -3,13 +3,13 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
 
-namespace MiniKube.Machinery.Api.Schema.Yaml;
+namespace MiniKube.Machinery.Formats.Yaml;
 
 /// <summary>YAML as clients send it and people write it, turned into JSON. Plain scalars and keys are typed as YAML 1.1 types them
 /// (<c>yes</c> is true, <c>0644</c> is octal). Depth and the growth by aliases are bounded.</summary>
 public static class YamlDocuments
 {
-    internal const string ErrorPrefix = "error converting YAML to JSON: ";
+    public const string ErrorPrefix = "error converting YAML to JSON: ";
 
     /// <summary>A document of a file may be a List of many objects, each as large as a request body.</summary>
     private const int FileScale = 64;
@@ -50,8 +50,12 @@ public static class YamlDocuments
         return document;
     }
 
+    /// <summary>The first document of a file of settings, or null if it is empty. The file may be UTF-16 with a byte order mark.</summary>
+    /// <exception cref="DecodeException">The text is not YAML, has no JSON form, or exceeds a limit.</exception>
+    public static JsonNode? ReadFile(string path) => ParseFirst(File.ReadAllText(path), out _);
+
     /// <summary>As <see cref="ToJson"/>, but with only the last of repeated keys.</summary>
-    internal static byte[] BodyToJson(ReadOnlySpan<byte> body, List<string> repeated) =>
+    public static byte[] BodyToJson(ReadOnlySpan<byte> body, List<string> repeated) =>
         new YamlConversion(Scan(Decode(body)), repeated, scale: 1).Run(withRepeats: false);
 
     internal static DecodeException Fault(string what, long? line = null) =>
@@ -65,7 +69,7 @@ public static class YamlDocuments
         var json = new YamlConversion(tokens, repeated: null, FileScale).Run(withRepeats: false);
         try
         {
-            return JsonTree.Parse(json, maxDepth: ApiLimits.ReaderDepth, maxValues: int.MaxValue);
+            return JsonTree.Parse(json, maxDepth: JsonLimits.ReaderDepth, maxValues: int.MaxValue);
         }
         catch (JsonException e)
         {

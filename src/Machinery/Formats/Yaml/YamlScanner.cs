@@ -1,6 +1,6 @@
-using static MiniKube.Machinery.Api.Schema.Yaml.YamlTokenKind;
+using static MiniKube.Machinery.Formats.Yaml.YamlTokenKind;
 
-namespace MiniKube.Machinery.Api.Schema.Yaml;
+namespace MiniKube.Machinery.Formats.Yaml;
 
 /// <summary>Splits YAML into tokens, and turns indentation into tokens that open and close blocks. It follows the dialect of Kubernetes,
 /// which is that of libyaml. The libraries for .NET follow YAML 1.2, and refuse files that kubectl reads.</summary>

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace MiniKube.Machinery.Api;
+namespace MiniKube.Machinery.Formats;
 
 /// <summary>Writes a document byte for byte as Go does: sorted keys, and Go's escapes and numbers. kubectl compares such text in
 /// annotations. The YAML reader of Kubernetes accepts it too, but not the surrogate pairs that .NET writes.</summary>

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace MiniKube.Machinery.Api.Schema.Yaml;
+namespace MiniKube.Machinery.Formats.Yaml;
 
 /// <summary>Reads plain and quoted scalars. In both, one line break stands for a space, and each further one for a line break.</summary>
 internal static class YamlFlowScalars

@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Records;
 
-namespace MiniKube.Machinery.Api.Schema;
+namespace MiniKube.Machinery.Formats;
 
 /// <summary>JSON from outside as nodes, read whole and checked at once. Nodes that the base library parses notice a repeated name or a
 /// string that is not Unicode only when they are first used, far from where the client could be told. Its parser also leaves up to
@@ -15,8 +15,8 @@ public static class JsonTree
     /// <param name="repeated">Gets the names that an object has more than once; the last value counts. Null refuses them.</param>
     /// <exception cref="JsonException">The text is not JSON, nests deeper than <paramref name="maxDepth"/>, has too many values or a
     /// repeated name.</exception>
-    public static JsonNode? Parse(ReadOnlySpan<byte> utf8, ICollection<string>? repeated = null, int maxDepth = ApiLimits.ObjectDepth,
-        int maxValues = ApiLimits.ObjectValues)
+    public static JsonNode? Parse(ReadOnlySpan<byte> utf8, ICollection<string>? repeated = null, int maxDepth = JsonLimits.ObjectDepth,
+        int maxValues = JsonLimits.ObjectValues)
     {
         var reader = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = maxDepth });
         if (!reader.Read()) throw new JsonException("unexpected end of JSON input");
@@ -43,7 +43,7 @@ public static class JsonTree
     /// <exception cref="JsonException">There are more values than allowed.</exception>
     internal static void Count(ref int left)
     {
-        if (--left < 0) throw new JsonException($"more than {ApiLimits.ObjectValues} values");
+        if (--left < 0) throw new JsonException($"more than {JsonLimits.ObjectValues} values");
     }
 
     private static JsonNode? ToNode(ref Utf8JsonReader reader, ICollection<string>? repeated, ref int left)
@@ -71,7 +71,7 @@ public static class JsonTree
 
     private static JsonObject ToObject(ref Utf8JsonReader reader, ICollection<string>? repeated, ref int left)
     {
-        var result = new JsonObject(ApiJson.Nodes);
+        var result = new JsonObject();
         while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
             var name = reader.GetString()!;
@@ -87,7 +87,7 @@ public static class JsonTree
 
     private static JsonArray ToArray(ref Utf8JsonReader reader, ICollection<string>? repeated, ref int left)
     {
-        var result = new JsonArray(ApiJson.Nodes);
+        var result = new JsonArray();
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray) result.Add(ToNode(ref reader, repeated, ref left));
         return result;
     }

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace MiniKube.Machinery.Api.Schema.Yaml;
+namespace MiniKube.Machinery.Formats.Yaml;
 
 /// <summary>A value of a YAML document. Aliases share the value of their anchor, so it does not change once it has been read.</summary>
 internal abstract class YamlValue

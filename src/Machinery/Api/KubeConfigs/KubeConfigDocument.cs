@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
-namespace MiniKube.Machinery.Client.KubeConfigs;
+namespace MiniKube.Machinery.Api.KubeConfigs;
 
 /// <summary>The content of one kubeconfig file, including members that this build does not know.</summary>
 public sealed class KubeConfigDocument

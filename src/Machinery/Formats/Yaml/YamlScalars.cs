@@ -2,10 +2,8 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using YamlDotNet.Core;
-using YamlDotNet.Core.Events;
 
-namespace MiniKube.Machinery.Api.Schema.Yaml;
+namespace MiniKube.Machinery.Formats.Yaml;
 
 /// <summary>Which JSON value a YAML scalar is: quoted ones are strings, plain ones are what they look like.</summary>
 public static class YamlScalars

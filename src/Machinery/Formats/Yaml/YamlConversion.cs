@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using static MiniKube.Machinery.Api.Schema.Yaml.YamlTokenKind;
+using static MiniKube.Machinery.Formats.Yaml.YamlTokenKind;
 
-namespace MiniKube.Machinery.Api.Schema.Yaml;
+namespace MiniKube.Machinery.Formats.Yaml;
 
 /// <summary>One YAML document on its way to JSON: the grammar, anchors and merge keys. Depth and growth are checked while it is read.
 /// </summary>
@@ -11,13 +11,13 @@ namespace MiniKube.Machinery.Api.Schema.Yaml;
 internal sealed class YamlConversion(YamlScanner tokens, List<string>? repeated, int scale)
 {
     /// <summary>Keys count too. An ordinary document reaches the limit of the decoder first.</summary>
-    private const int MaxNodes = 3 * ApiLimits.ObjectValues;
+    private const int MaxNodes = 3 * JsonLimits.ObjectValues;
 
     private static readonly YamlScalar Empty = new(null);
     private static readonly JsonWriterOptions Writing = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        MaxDepth = ApiLimits.ReaderDepth * 2,
+        MaxDepth = JsonLimits.ReaderDepth * 2,
     };
 
     /// <summary>Null while the value of the anchor is being read.</summary>
@@ -168,7 +168,7 @@ internal sealed class YamlConversion(YamlScanner tokens, List<string>? repeated,
 
     private void Set(YamlMapping mapping, YamlMember member)
     {
-        if (!mapping.Set(member) && repeated?.Count < StrictDecoder.MaxProblems)
+        if (!mapping.Set(member) && repeated?.Count < JsonLimits.Problems)
             repeated.Add($"line {member.Line + 1}: key {(member.KeyIsString ? $"\"{member.Name}\"" : member.Name)} already set in map");
     }
 
@@ -189,17 +189,17 @@ internal sealed class YamlConversion(YamlScanner tokens, List<string>? repeated,
 
     private void CountNode()
     {
-        if (++_nodes > (long)MaxNodes * scale) throw YamlDocuments.Fault($"more than {(long)ApiLimits.ObjectValues * scale} values");
+        if (++_nodes > (long)MaxNodes * scale) throw YamlDocuments.Fault($"more than {(long)JsonLimits.ObjectValues * scale} values");
     }
 
     private void CountCopy(long bytes)
     {
         _copied += bytes;
-        if (_copied > (long)ApiLimits.YamlAliasBytes * scale) throw YamlDocuments.Fault("document contains excessive aliasing");
+        if (_copied > (long)JsonLimits.YamlAliasBytes * scale) throw YamlDocuments.Fault("document contains excessive aliasing");
     }
 
     private static void CheckDepth(int depth)
     {
-        if (depth >= ApiLimits.ReaderDepth) throw YamlDocuments.Fault($"exceeded max depth of {ApiLimits.ReaderDepth}");
+        if (depth >= JsonLimits.ReaderDepth) throw YamlDocuments.Fault($"exceeded max depth of {JsonLimits.ReaderDepth}");
     }
 }

@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Api.Schema;
+namespace MiniKube.Machinery.Formats;
 
 /// <summary>A body that is not JSON, or does not fit the schema. The message is what the client is shown after the kind.</summary>
 public sealed class DecodeException(string message, bool isSyntax = false) : Exception(message)
@@ -10,5 +10,5 @@ public sealed class DecodeException(string message, bool isSyntax = false) : Exc
     public bool ExceedsLimits { get; init; }
 
     /// <summary>The message for the result of a strategic merge patch, if Kubernetes words it differently.</summary>
-    internal string? AfterStrategicMerge { get; init; }
+    public string? AfterStrategicMerge { get; init; }
 }

@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Api.Schema.Yaml;
+namespace MiniKube.Machinery.Formats.Yaml;
 
 /// <summary>A position in YAML text. Beyond the end of the text, every character is NUL.</summary>
 internal sealed class YamlCursor(string text)

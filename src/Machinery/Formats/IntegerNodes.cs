@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace MiniKube.Machinery.Api;
+namespace MiniKube.Machinery.Formats;
 
 /// <summary>Creates the JSON nodes of integers with few allocations.</summary>
-internal static class IntegerNodes
+public static class IntegerNodes
 {
     // A number read by itself takes 300 bytes, and a body can hold a million of them. Most numbers are small: those share one document.
     private static readonly JsonElement[] SmallIntegers = [.. JsonElement.Parse($"[{string.Join(',', Enumerable.Range(0, 1000))}]")

@@ -1,4 +1,4 @@
-namespace MiniKube.Machinery.Api.Schema.Yaml;
+namespace MiniKube.Machinery.Formats.Yaml;
 
 internal enum YamlTokenKind
 {

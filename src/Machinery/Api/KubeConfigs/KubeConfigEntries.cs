@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace MiniKube.Machinery.Client.KubeConfigs;
+namespace MiniKube.Machinery.Api.KubeConfigs;
 
 /// <summary>An entry of <c>contexts</c>. In all entries, an empty text means the same as none.</summary>
 public sealed record KubeConfigContext(string? Cluster = null, string? User = null, string? Namespace = null);
