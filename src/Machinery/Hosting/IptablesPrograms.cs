@@ -72,12 +72,10 @@ public sealed class IptablesPrograms
 
     private static async Task<bool> WorksAsync(string restore, CancellationToken cancellationToken)
     {
-        const string Script = """printf %s "$1" | unshare --net "$0" -w >/dev/null 2>&1""";
         try
         {
-            using var process = Programs.Start(new ProcessStartInfo("sh", ["-c", Script, restore, TestRules]));
-            await process.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
-            return process.ExitCode == 0;
+            var start = new ProcessStartInfo("unshare", ["--net", restore, "-w"]);
+            return (await Programs.RunAsync(start, TestRules, cancellationToken).ConfigureAwait(false)).ExitCode == 0;
         }
         catch (Win32Exception)
         {

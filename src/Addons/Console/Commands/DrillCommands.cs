@@ -30,7 +30,7 @@ internal sealed partial class DrillCommands(ConsoleOptions options, OpenPages pa
     private readonly Lock _gate = new();
     private volatile string? _list;
     private DrillView? _drill;
-    private Process? _process;
+    private int? _process;
 
     /// <summary>The output of <c>mk drill list -o json</c>; null if it has failed.</summary>
     public async Task<string?> ListAsync(CancellationToken cancellationToken)
@@ -66,8 +66,8 @@ internal sealed partial class DrillCommands(ConsoleOptions options, OpenPages pa
     {
         lock (_gate)
         {
-            if (_process is not { HasExited: false } process || _drill is not { State: "running" }) return "No drill is running";
-            _ = Kill(process.Id, Terminate);
+            if (_process is not { } process || _drill is not { State: "running" }) return "No drill is running";
+            _ = Kill(process, Terminate);
             Show(_drill with { State = "stopping" });
             return null;
         }
@@ -85,7 +85,7 @@ internal sealed partial class DrillCommands(ConsoleOptions options, OpenPages pa
         }
     }
 
-    private void Follow(Process? process)
+    private void Follow(int? process)
     {
         lock (_gate) _process = process;
     }
@@ -102,36 +102,28 @@ internal sealed partial class DrillCommands(ConsoleOptions options, OpenPages pa
         pages.Show("drill", JsonSerializer.Serialize(drill, CommandJson.Default.DrillView));
     }
 
-    /// <param name="follow">Gets the process, and null before it is disposed.</param>
+    /// <param name="follow">Gets the id of the process, and null when it has ended.</param>
     /// <returns>What went wrong; empty if the exit code was 0.</returns>
-    public async Task<string> RunAsync(string[] arguments, Action<Process?> follow, Action<string> read, TimeSpan limit,
+    public async Task<string> RunAsync(string[] arguments, Action<int?> follow, Action<string> read, TimeSpan limit,
         CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(limit);
-        var start = new ProcessStartInfo(options.Mk, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         try
         {
-            using var process = Programs.Start(start);
-            try
-            {
-                follow(process);
-                var errors = process.StandardError.ReadToEndAsync(deadline.Token);
-                while (await process.StandardOutput.ReadLineAsync(deadline.Token) is { } line) read(line);
-                await process.WaitForExitAsync(deadline.Token);
-                var error = (await errors).Trim();
-                return process.ExitCode == 0 ? "" : error.Length > 0 ? error : $"exit code {process.ExitCode}";
-            }
-            finally
-            {
-                follow(null);
-                process.Kill();
-            }
+            var start = new ProcessStartInfo(options.Mk, arguments);
+            var result = await Programs.FollowAsync(start, id => follow(id), read, deadline.Token);
+            var error = result.Error.Trim();
+            return result.ExitCode == 0 ? "" : error.Length > 0 ? error : $"exit code {result.ExitCode}";
         }
         catch (Exception e) when (e is Win32Exception or IOException or JsonException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
             return e is OperationCanceledException ? $"not finished within {limit.TotalMinutes:0} minutes" : e.Message;
+        }
+        finally
+        {
+            follow(null);
         }
     }
 

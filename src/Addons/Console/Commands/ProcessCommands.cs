@@ -76,26 +76,12 @@ internal sealed class ProcessCommands(ConsoleOptions options, ClusterFeed cluste
     private async Task<CommandResult> RunAsync(string command, IReadOnlyList<string> arguments, int maxOutput,
         CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo(options.Mk, [.. arguments, $"--state={options.State}"])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo(options.Mk, [.. arguments, $"--state={options.State}"]);
         try
         {
-            using var process = Programs.Start(start);
-            try
-            {
-                var output = process.StandardOutput.ReadToEndAsync(cancellationToken);
-                var error = process.StandardError.ReadToEndAsync(cancellationToken);
-                await process.WaitForExitAsync(cancellationToken);
-                var text = (await output + await error).Trim();
-                return new CommandResult(command, process.ExitCode, text.Length > maxOutput ? text[..maxOutput] : text);
-            }
-            finally
-            {
-                if (!process.HasExited) process.Kill();
-            }
+            var result = await Programs.RunAsync(start, input: null, cancellationToken);
+            var text = (result.Output + result.Error).Trim();
+            return new CommandResult(command, result.ExitCode, text.Length > maxOutput ? text[..maxOutput] : text);
         }
         catch (Exception e) when (e is Win32Exception or OperationCanceledException)
         {

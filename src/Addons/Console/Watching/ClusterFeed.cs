@@ -39,24 +39,10 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
     /// <summary>Returns when the program has ended, with the reason.</summary>
     private async Task<string> WatchAsync(CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo(options.Mk, ["watch", "--output=json", "--summarize", $"--state={options.State}"])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo(options.Mk, ["watch", "--output=json", "--summarize", $"--state={options.State}"]);
         try
         {
-            using var process = Programs.Start(start);
-            try
-            {
-                var errors = process.StandardError.ReadToEndAsync(cancellationToken);
-                while (await process.StandardOutput.ReadLineAsync(cancellationToken) is { } line) Show(line);
-                return (await errors).Trim();
-            }
-            finally
-            {
-                process.Kill();
-            }
+            return (await Programs.FollowAsync(start, started: null, Show, cancellationToken)).Error.Trim();
         }
         catch (Exception e) when (e is Win32Exception or IOException or JsonException)
         {

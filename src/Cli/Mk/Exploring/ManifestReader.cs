@@ -38,17 +38,9 @@ internal sealed class ManifestReader(string? kubectl)
         if (KustomizationIn(folder) is null) RefuseChart(folder);
         if (kubectl is null)
             throw new CommandException($"building {folder} needs kubectl; install it, or pass the output of `kustomize build`");
-        using var process = Programs.Start(new ProcessStartInfo(kubectl, ["kustomize", "--", folder])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        });
-        await using var kill = cancellationToken.Register(() => process.Kill(entireProcessTree: true));
-        var texts = await Task.WhenAll(
-            process.StandardOutput.ReadToEndAsync(cancellationToken), process.StandardError.ReadToEndAsync(cancellationToken));
-        await process.WaitForExitAsync(cancellationToken);
-        if (process.ExitCode != 0) throw new CommandException($"kubectl kustomize {folder} failed:\n{texts[1].TrimEnd()}");
-        return Parse(folder, texts[0]) is { Objects.Count: > 0 } built ? built
+        var result = await Programs.RunAsync(new ProcessStartInfo(kubectl, ["kustomize", "--", folder]), input: null, cancellationToken);
+        if (result.ExitCode != 0) throw new CommandException($"kubectl kustomize {folder} failed:\n{result.Error.TrimEnd()}");
+        return Parse(folder, result.Output) is { Objects.Count: > 0 } built ? built
             : throw new CommandException($"there are no objects in {folder}");
     }
 

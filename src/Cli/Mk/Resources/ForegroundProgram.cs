@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Resources;
@@ -12,18 +11,18 @@ internal static class ForegroundProgram
     public static async Task<int> RunAsync(ProcessStartInfo start)
     {
         using var process = Programs.Start(start);
-        using var interrupt = Forward(PosixSignal.SIGINT, Signal.Interrupt, process);
-        using var quit = Forward(PosixSignal.SIGQUIT, Signal.Quit, process);
-        using var terminate = Forward(PosixSignal.SIGTERM, Signal.Terminate, process);
-        using var hangup = Forward(PosixSignal.SIGHUP, Signal.Hangup, process);
+        using var interrupt = Forward(PosixSignal.SIGINT, process);
+        using var quit = Forward(PosixSignal.SIGQUIT, process);
+        using var terminate = Forward(PosixSignal.SIGTERM, process);
+        using var hangup = Forward(PosixSignal.SIGHUP, process);
         await process.WaitForExitAsync(CancellationToken.None);
         return process.ExitCode;
     }
 
-    private static PosixSignalRegistration Forward(PosixSignal received, Signal sent, Process process) =>
-        PosixSignalRegistration.Create(received, context =>
+    private static PosixSignalRegistration Forward(PosixSignal signal, Process process) =>
+        PosixSignalRegistration.Create(signal, context =>
         {
             context.Cancel = true;
-            if (!process.HasExited) sent.Send(process.Id);
+            process.Signal(signal);
         });
 }

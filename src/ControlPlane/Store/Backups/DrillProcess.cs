@@ -28,39 +28,24 @@ internal sealed class DrillProcess(string program, string folder, BackupCatalog 
     {
         var start = new ProcessStartInfo(program, ["drill", "--backup-dir", folder, "--backup", file])
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
             Environment = { ["TMPDIR"] = scratch },
         };
-        using var process = Programs.Start(start);
-        try
-        {
-            LowerPriority(process);
-            var (output, error) = (
-                process.StandardOutput.ReadToEndAsync(cancellationToken), process.StandardError.ReadToEndAsync(cancellationToken));
-            await process.WaitForExitAsync(cancellationToken);
-            await Task.WhenAll(output, error);
-            await Task.Yield(); // leaves the thread that polls the sockets and pipes, which the disk must not block
-            var record = catalog.Read(file);
-            return process.ExitCode == 0 || record.Failure is not null
-                ? record
-                : throw new InvalidDataException($"the restore drill exited with code {process.ExitCode}: {(await error).Trim()}");
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill();
-            await process.WaitForExitAsync(CancellationToken.None);
-            throw;
-        }
+        var result = await Programs.FollowAsync(start, LowerPriority, readLine: _ => { }, cancellationToken);
+        await Task.Yield(); // leaves the thread that polls the sockets and pipes, which the disk must not block
+        var record = catalog.Read(file);
+        return result.ExitCode == 0 || record.Failure is not null
+            ? record
+            : throw new InvalidDataException($"the restore drill exited with code {result.ExitCode}: {result.Error.Trim()}");
     }
 
-    private static void LowerPriority(Process process)
+    private static void LowerPriority(int id)
     {
         try
         {
+            using var process = Process.GetProcessById(id);
             process.PriorityClass = ProcessPriorityClass.BelowNormal;
         }
-        catch (Exception e) when (e is Win32Exception or InvalidOperationException)
+        catch (Exception e) when (e is Win32Exception or InvalidOperationException or ArgumentException)
         {
             // It has inherited an even lower priority, or has already exited.
         }

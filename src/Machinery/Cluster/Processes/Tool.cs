@@ -14,27 +14,16 @@ public static class Tool
         string program, IEnumerable<string> arguments, string? input = null, IEnumerable<(string Name, string Value)>? environment = null,
         CancellationToken cancellationToken = default)
     {
-        var start = new ProcessStartInfo(ProgramForm.Current.Provide(program), arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            RedirectStandardInput = true,
-        };
+        var start = new ProcessStartInfo(ProgramForm.Current.Provide(program), arguments);
         foreach (var (name, value) in environment ?? []) start.Environment[name] = value;
-        using var process = Start(start);
         try
         {
-            var (output, error) = (process.StandardOutput.ReadToEndAsync(cancellationToken),
-                process.StandardError.ReadToEndAsync(cancellationToken));
-            await WriteAsync(process.StandardInput, input, cancellationToken).ConfigureAwait(false);
-            await process.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
-            return new ToolResult($"{Path.GetFileName(program)} {string.Join(' ', start.ArgumentList)}", process.ExitCode,
-                await output.ConfigureAwait(false), await error.ConfigureAwait(false));
+            var (exitCode, output, error) = await Programs.RunAsync(start, input, cancellationToken).ConfigureAwait(false);
+            return new ToolResult($"{Path.GetFileName(program)} {string.Join(' ', start.ArgumentList)}", exitCode, output, error);
         }
-        catch (OperationCanceledException)
+        catch (Win32Exception e)
         {
-            process.Kill(entireProcessTree: true);
-            throw;
+            throw new ClusterException($"cannot start {start.FileName}: {e.Message}");
         }
     }
 
@@ -44,31 +33,6 @@ public static class Tool
     {
         string[] words = namespaces.Length == 0 ? command : ["nsenter", .. namespaces, .. command];
         return RunAsync(words[0], words[1..], input, cancellationToken: cancellationToken);
-    }
-
-    private static Process Start(ProcessStartInfo start)
-    {
-        try
-        {
-            return Programs.Start(start);
-        }
-        catch (Win32Exception e)
-        {
-            throw new ClusterException($"cannot start {start.FileName}: {e.Message}");
-        }
-    }
-
-    private static async Task WriteAsync(StreamWriter standardInput, string? input, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (input is not null) await standardInput.WriteAsync(input.AsMemory(), cancellationToken).ConfigureAwait(false);
-            standardInput.Close();
-        }
-        catch (IOException)
-        {
-            // The program ended without reading all of it; its exit code tells whether that is a failure.
-        }
     }
 }
 

@@ -13,11 +13,10 @@ internal static class NodeScript
         var script = typeof(NodeScript).Assembly.ReadText(file);
         try
         {
-            var start = new ProcessStartInfo("sh", ["-ec", script, "sh", .. arguments]) { RedirectStandardError = true };
-            using var process = Programs.Start(start);
-            var error = (await process.StandardError.ReadToEndAsync()).Trim();
-            await process.WaitForExitAsync();
-            if (process.ExitCode != 0) throw new IOException(error.Length > 0 ? error : $"exit code {process.ExitCode}");
+            var start = new ProcessStartInfo("sh", ["-ec", script, "sh", .. arguments]);
+            var result = await Programs.RunAsync(start, input: null, CancellationToken.None);
+            var error = result.Error.Trim();
+            if (result.ExitCode != 0) throw new IOException(error.Length > 0 ? error : $"exit code {result.ExitCode}");
         }
         catch (Win32Exception e)
         {

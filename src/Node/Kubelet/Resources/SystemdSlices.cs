@@ -63,12 +63,11 @@ public sealed class SystemdSlices : ISlices
     {
         try
         {
-            using var process = Programs.Start(
-                new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true });
-            // What they print fits into a pipe.
-            using StreamReader output = process.StandardOutput, error = process.StandardError;
-            if (process.WaitForExit(MaxWait)) return process.ExitCode == 0 ? null : error.ReadToEnd().Trim();
-            process.Kill();
+            var result = Programs.Run(new ProcessStartInfo(program, arguments), MaxWait);
+            return result.ExitCode == 0 ? null : result.Error.Trim();
+        }
+        catch (TimeoutException)
+        {
             return "systemd does not respond";
         }
         catch (Win32Exception e)

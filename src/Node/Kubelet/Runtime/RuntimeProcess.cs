@@ -33,14 +33,11 @@ internal sealed partial class RuntimeProcess(string endpoint)
     public async Task<HashSet<TcpConnection>> ConnectionsAsync(CancellationToken cancellationToken)
     {
         var id = await IdAsync(cancellationToken);
-        var start = new ProcessStartInfo("ss", ["--tcp", "--all", "--numeric", "--info", "--processes", "--oneline"])
-        {
-            RedirectStandardOutput = true,
-        };
+        var start = new ProcessStartInfo("ss", ["--tcp", "--all", "--numeric", "--info", "--processes", "--oneline"]);
         try
         {
-            using var process = Programs.Start(start);
-            return ParseConnections(await process.StandardOutput.ReadToEndAsync(cancellationToken), id);
+            var listing = await Programs.RunAsync(start, input: null, cancellationToken);
+            return ParseConnections(listing.Output, id);
         }
         catch (Win32Exception)
         {

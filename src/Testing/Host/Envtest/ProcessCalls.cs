@@ -42,12 +42,8 @@ internal static partial class ProcessCalls
 
     private static ProcessEntry? AskPs(string id)
     {
-        using var ps = Programs.Start(new ProcessStartInfo("/bin/ps", ["-ww", "-o", "ppid=", "-o", "args=", "-p", id])
-        {
-            RedirectStandardOutput = true,
-        });
-        var words = ps.StandardOutput.ReadToEnd().Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        ps.WaitForExit();
+        var ps = Programs.Run(new ProcessStartInfo("/bin/ps", ["-ww", "-o", "ppid=", "-o", "args=", "-p", id]), timeout: null);
+        var words = ps.Output.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         return words is [var parent, var program, ..] ? Entry(parent, program) : null;
     }
 

@@ -23,21 +23,8 @@ internal static class UploadProcess
 
     private static async Task RunAsync(string program, string[] arguments, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using var process = Programs.Start(start);
-        try
-        {
-            var texts = await Task.WhenAll(
-                process.StandardError.ReadToEndAsync(cancellationToken), process.StandardOutput.ReadToEndAsync(cancellationToken));
-            await process.WaitForExitAsync(cancellationToken);
-            await Task.Yield(); // leaves the thread that polls the sockets and pipes, which the caller's disk must not block
-            if (process.ExitCode != 0) throw new IOException($"the upload exited with code {process.ExitCode}: {texts[0].Trim()}");
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill();
-            await process.WaitForExitAsync(CancellationToken.None);
-            throw;
-        }
+        var result = await Programs.RunAsync(new ProcessStartInfo(program, arguments), input: null, cancellationToken);
+        await Task.Yield(); // leaves the thread that polls the sockets and pipes, which the caller's disk must not block
+        if (result.ExitCode != 0) throw new IOException($"the upload exited with code {result.ExitCode}: {result.Error.Trim()}");
     }
 }

@@ -67,39 +67,17 @@ internal sealed class ProviderProgram(MetricRegistry metrics, TimeProvider time)
 
     private async Task<string> ExecuteAsync(ProviderConfig provider, string request)
     {
-        var start = new ProcessStartInfo(provider.Program, provider.Args)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo(provider.Program, provider.Args);
         foreach (var (name, value) in provider.Env) start.Environment[name] = value;
         using var deadline = new CancellationTokenSource(Timeout, time);
-        using var process = Programs.Start(start);
-        using StreamReader stdout = process.StandardOutput, stderr = process.StandardError;
-        var (output, error) = (stdout.ReadToEndAsync(deadline.Token), stderr.ReadToEndAsync(deadline.Token));
         try
         {
-            await Task.WhenAll(SendAsync(process.StandardInput, request), output, error, process.WaitForExitAsync(deadline.Token))
-                .WaitAsync(deadline.Token);
+            var result = await Programs.RunAsync(start, request, deadline.Token);
+            return result.ExitCode == 0 ? result.Output : throw new IOException($"exit status {result.ExitCode}: {result.Error.Trim()}");
         }
         catch (OperationCanceledException)
         {
-            process.Kill(entireProcessTree: true);
             throw new IOException("context deadline exceeded");
-        }
-        return process.ExitCode == 0 ? await output : throw new IOException($"exit status {process.ExitCode}: {(await error).Trim()}");
-    }
-
-    private static async Task SendAsync(StreamWriter input, string request)
-    {
-        try
-        {
-            await using (input) await input.WriteAsync(request);
-        }
-        catch (IOException)
-        {
-            // A program need not read its request.
         }
     }
 

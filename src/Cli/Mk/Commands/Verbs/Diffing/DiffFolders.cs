@@ -66,9 +66,9 @@ internal sealed class DiffFolders : IDisposable
     /// <summary>The output passes through mk, which keeps control characters in the names of objects away from the terminal.</summary>
     private async Task<int> RunDiffAsync(CancellationToken cancellationToken)
     {
-        using var diff = Programs.Start(new ProcessStartInfo("diff", ["-u", "-N", _live, _merged]) { RedirectStandardOutput = true });
-        await Console.Out.WriteAsync(await diff.StandardOutput.ReadToEndAsync(cancellationToken), CancellationToken.None);
-        await diff.WaitForExitAsync(cancellationToken);
+        var diff = await Programs.RunAsync(new ProcessStartInfo("diff", ["-u", "-N", _live, _merged]), input: null, cancellationToken);
+        await Console.Out.WriteAsync(diff.Output, CancellationToken.None);
+        await Console.Error.WriteAsync(diff.Error, CancellationToken.None);
         return diff.ExitCode;
     }
 

@@ -53,18 +53,8 @@ public sealed record NfsMount(string Server, string Export, string Target, IRead
 
     private static async Task<(int Status, string Output)> ExecuteAsync(IEnumerable<string> arguments, CancellationToken cancellationToken)
     {
-        using var process = Programs.Start(new ProcessStartInfo("mount", arguments) { RedirectStandardError = true });
-        try
-        {
-            var output = await process.StandardError.ReadToEndAsync(cancellationToken);
-            await process.WaitForExitAsync(cancellationToken);
-            return (process.ExitCode, output.Trim());
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill(entireProcessTree: true);
-            throw;
-        }
+        var result = await Programs.RunAsync(new ProcessStartInfo("mount", arguments), input: null, cancellationToken);
+        return (result.ExitCode, result.Error.Trim());
     }
 
     private async Task<IPAddress> ResolveAsync(HostLookups lookups, CancellationToken cancellationToken) =>
