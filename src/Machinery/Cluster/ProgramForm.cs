@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Cluster;
 
 /// <summary>How the programs were compiled, and so where their files are: assemblies for a .NET runtime, or one native executable.
 /// </summary>
-public abstract class ProgramForm
+public closed class ProgramForm
 {
     private protected ProgramForm()
     {

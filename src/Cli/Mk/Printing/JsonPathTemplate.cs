@@ -13,7 +13,7 @@ public sealed class JsonPathTemplate
 
     private JsonPathTemplate(IReadOnlyList<Part> parts) => _parts = parts;
 
-    private abstract record Part;
+    private closed record Part;
 
     private sealed record Literal(string Text) : Part;
 

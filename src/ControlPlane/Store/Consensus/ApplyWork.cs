@@ -1,7 +1,7 @@
 namespace MiniKube.ControlPlane.Store.Consensus;
 
 /// <summary>Something for the applier, which does everything in the order given.</summary>
-internal abstract class ApplyWork
+internal closed class ApplyWork
 {
     private ApplyWork()
     {

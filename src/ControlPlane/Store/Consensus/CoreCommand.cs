@@ -3,7 +3,7 @@ using MiniKube.Machinery.Raft;
 namespace MiniKube.ControlPlane.Store.Consensus;
 
 /// <summary>What the core loop is told occasionally. Frequent input has methods of its own in <see cref="CoreInbox"/>.</summary>
-internal abstract record CoreCommand
+internal closed record CoreCommand
 {
     private CoreCommand()
     {

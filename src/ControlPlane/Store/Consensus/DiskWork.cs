@@ -3,7 +3,7 @@ using MiniKube.Machinery.Raft;
 namespace MiniKube.ControlPlane.Store.Consensus;
 
 /// <summary>Something for the disk writer, which does everything in the order given.</summary>
-internal abstract class DiskWork
+internal closed class DiskWork
 {
     private DiskWork()
     {

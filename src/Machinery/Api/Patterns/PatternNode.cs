@@ -4,7 +4,7 @@ namespace MiniKube.Machinery.Api.Patterns;
 /// <param name="Size">At least the number of its instructions, and of the nodes that are visited to write them.</param>
 /// <param name="Repetitions">The most that a part of it has, with those of groups within groups multiplied.</param>
 /// <param name="Height">The number of levels of its tree.</param>
-internal abstract record PatternNode(long Size, int Repetitions = 1, int Height = 1);
+internal closed record PatternNode(long Size, int Repetitions = 1, int Height = 1);
 
 /// <summary>Matches a single character, or a zero-width assertion such as <c>^</c>.</summary>
 internal sealed record AtomNode(Instruction Instruction) : PatternNode(1);

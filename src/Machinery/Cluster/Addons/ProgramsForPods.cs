@@ -12,6 +12,5 @@ internal static class ProgramsForPods
         NativeForm native => PodPrograms.OfExecutable(
             programs, native.Provide(Path.Combine(Path.GetDirectoryName(programs[0])!, NativeForm.FileName)), native.NativeBuild),
         AssemblyForm assemblies => PodPrograms.OfAssemblies(programs, assemblies.DotnetRoot, RuntimeEnvironment.GetRuntimeDirectory()),
-        _ => throw new ArgumentOutOfRangeException(nameof(form)),
     };
 }

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace MiniKube.Machinery.Formats.Yaml;
 
 /// <summary>A value of a YAML document. Aliases share the value of their anchor, so it does not change once it has been read.</summary>
-internal abstract class YamlValue
+internal closed class YamlValue
 {
     /// <summary>How many levels nest in it; 0 for a scalar.</summary>
     public int Height { get; private set; }

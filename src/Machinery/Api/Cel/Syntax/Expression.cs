@@ -2,7 +2,7 @@ namespace MiniKube.Machinery.Api.Cel.Syntax;
 
 /// <summary>A node of the syntax tree. The parser makes it; the checker adds types, and what names and calls refer to.</summary>
 /// <param name="Offset">Where errors about the node are shown.</param>
-internal abstract record Expression(int Offset)
+internal closed record Expression(int Offset)
 {
     /// <summary>How many levels there are, this one included.</summary>
     public int Depth { get; init; } = 1;
