@@ -1,5 +1,6 @@
 using MiniKube.EndToEnd.Tests.Machine;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.EndToEnd.Tests;
 

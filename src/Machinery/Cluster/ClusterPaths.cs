@@ -90,15 +90,4 @@ public sealed record ClusterPaths(string Root)
         foreach (var folder in new[] { Root, Pki, Path.Combine(Pki, "etcd"), Conf, Logs, Run, Images }) Directory.CreateDirectory(folder);
         foreach (var folder in new[] { Pki, Conf, Logs, Run }) FileModes.Set(folder, FileModes.PrivateFolder);
     }
-
-    /// <summary>Deletes the state folder: data, certificates and logs. A folder that is a mount point or a link is only emptied. Volumes
-    /// and backups stay if they are on a disk of their own. The spec goes last, so that an interrupted deletion can be repeated.
-    /// A folder that had other files before the cluster was created keeps those that are not the cluster's.</summary>
-    public void Delete()
-    {
-        foreach (var name in Lifecycle.SharedFolder.Deletable(this)
-            .OrderBy(name => Array.IndexOf(Lifecycle.MachineFolder.LastEntries, name)))
-            StateFiles.Remove(Path.Combine(Root, name), emptiesMounts: Lifecycle.MachineFolder.IsOfCluster(name));
-        StateFiles.RemoveIfEmpty(Root);
-    }
 }

@@ -1,14 +1,11 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using MiniKube.Machinery.Cluster.Images;
-using MiniKube.Machinery.Cluster.Joining;
-using MiniKube.Machinery.Cluster.Pki;
-using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster;
 
-/// <summary>How many processes of each kind a cluster has. Saved in the state folder when the cluster is started.</summary>
+/// <summary>What the user has asked for, as plain data. It is saved in the state folder when the cluster is started.</summary>
 public sealed record ClusterSpec
 {
     /// <summary>The most processes of one kind in the control plane.</summary>
@@ -84,7 +81,7 @@ public sealed record ClusterSpec
     /// <summary>Whether the components apply the limits that keep tenants apart. The same on all machines.</summary>
     public bool MultiTenant { get; init; }
 
-    /// <summary>The user's flags, by the name of a <see cref="Layout.Component"/>. Each machine has its own. Null for none.</summary>
+    /// <summary>The user's flags, by the name of a component. Each machine has its own. Null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, IReadOnlyList<string>>? ComponentFlags { get; init; }
 
@@ -100,13 +97,7 @@ public sealed record ClusterSpec
     public SimulationSpec? Simulation { get; init; }
 
     [JsonIgnore]
-    public IClusterKind Kind => ClusterKinds.Of(this);
-
-    [JsonIgnore]
     public bool HasContainers => ContainerNetwork is not null;
-
-    [JsonIgnore]
-    public NodeNetwork Network => Topology.Network;
 
     /// <summary>The address of the Service <c>kubernetes</c>.</summary>
     [JsonIgnore]
@@ -119,13 +110,6 @@ public sealed record ClusterSpec
     public bool HasStaticPods => Layout == "kubeadm";
 
     [JsonIgnore]
-    public ControlPlaneAddresses Addresses => new(this);
-
-    /// <summary>All nodes, those of the control plane first.</summary>
-    [JsonIgnore]
-    public IReadOnlyList<int> NodeNumbers => Topology.NodeNumbers;
-
-    [JsonIgnore]
     public string PodCidrs => DualStack ? $"{PodCidr},{ClusterNetwork.PodCidrV6}" : PodCidr;
 
     [JsonIgnore]
@@ -133,26 +117,10 @@ public sealed record ClusterSpec
 
     /// <summary>Whether the control plane is elsewhere, so that this state folder has only the credentials of a node.</summary>
     [JsonIgnore]
-    public bool IsWorker => Topology.IsWorker;
-
-    /// <summary>Null if the nodes run our own containerd.</summary>
-    [JsonIgnore]
-    public ExternalRuntime? ExternalRuntime => Topology.RuntimeEndpoint is { } endpoint ? new ExternalRuntime(endpoint) : null;
-
-    internal IClusterTopology Topology => Kind.TopologyOf(this);
-
-    internal IClusterPlan Plan => Kind.PlanOf(this);
+    public bool IsWorker => Machine is { IsControlPlane: false };
 
     /// <param name="part">One of <see cref="OptionalParts"/>.</param>
     public bool IsDisabled(string part) => Disabled?.Contains(part) == true;
-
-    public string RuntimeSocket(int node, ClusterPaths paths) => ExternalRuntime?.Socket ?? paths.ContainerdSocket(node);
-
-    public string NodeName(int node) => Topology.NodeName(node);
-
-    public string NodeIp(int node) => Topology.NodeIp(node);
-
-    public IReadOnlyList<string> NodeIps(int node) => DualStack ? [NodeIp(node), NodeNetwork.V6(NodeIp(node))] : [NodeIp(node)];
 
     /// <summary>The same cluster as seen by one machine, with the numbers of processes that its role needs.</summary>
     public ClusterSpec On(MachineSpec machine)
@@ -171,14 +139,9 @@ public sealed record ClusterSpec
         };
     }
 
-    /// <exception cref="ClusterException">A value is out of range.</exception>
-    public void Validate() => Plan.Validate();
-
     /// <summary>For code that runs only on a machine of <c>mk init</c> or <c>mk join</c>.</summary>
     /// <exception cref="ArgumentException">This is the spec of another kind.</exception>
     public MachineSpec RequireMachine() => Machine ?? throw new ArgumentException("The cluster was not made by `mk init`.");
-
-    internal IMembership Membership(ClusterPaths paths, TimeProvider time) => new JoinedMachine(this, paths, time);
 
     /// <summary>Null if no cluster was started from the state folder.</summary>
     /// <exception cref="ClusterException">This user may not read it.</exception>
@@ -189,7 +152,7 @@ public sealed record ClusterSpec
             if (!File.Exists(paths.SpecFile)) return null;
             var json = File.ReadAllText(paths.SpecFile);
             var spec = JsonSerializer.Deserialize(json, ClusterJson.Default.ClusterSpec);
-            return spec is not null && Tenancy.IsUnstated(json) ? spec with { MultiTenant = spec.Plan.WasMultiTenant } : spec;
+            return spec is not null && Tenancy.IsUnstated(json) ? spec with { MultiTenant = spec.Simulation is null } : spec;
         }
         catch (UnauthorizedAccessException)
         {

@@ -1,5 +1,3 @@
-using MiniKube.Machinery.Cluster.Simulated;
-
 namespace MiniKube.Machinery.Cluster;
 
 /// <summary>The state folders in which commands look for a cluster if none is named.</summary>

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Agent.LoadBalancers;

@@ -5,7 +5,6 @@ using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Layout;
-using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Node.Agent.Logging;
 

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
-using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Node.Agent.Logging;
 
 namespace MiniKube.Node.Agent;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Benchmarks.Testing;

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.EndToEnd.Tests.Machine;
@@ -140,7 +141,7 @@ public sealed class LocalClusterFixture : IAsyncLifetime
         return (await Shell.RunAsync(script)).Output.Trim();
     }
 
-    public static Task<IReadOnlyList<ProcessStatus>> StatusAsync() => Cluster.ReadStatusAsync(TimeSpan.Zero, default);
+    public static Task<IReadOnlyList<ProcessStatus>> StatusAsync() => Cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, default);
 
     private static string FindRoot()
     {

@@ -3,7 +3,9 @@ using System.Text.Json.Nodes;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Integration.Tests.Formats;
 

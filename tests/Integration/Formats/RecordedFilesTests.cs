@@ -5,6 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Integration.Tests.Formats;
 

@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Integration.Tests.Store;
 

@@ -2,6 +2,7 @@ using MiniKube.Cluster.Tests.Joining;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Addons;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cluster.Tests;
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Cluster.Tests;
 

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cluster.Tests;

@@ -1,7 +1,7 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cluster.Tests;

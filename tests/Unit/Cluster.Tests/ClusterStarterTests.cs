@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cluster.Tests;
 

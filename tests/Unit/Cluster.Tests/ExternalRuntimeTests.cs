@@ -3,6 +3,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Packages;
 using MiniKube.Machinery.Cluster.Processes;
 

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Processes.Disks;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cluster.Tests;
 

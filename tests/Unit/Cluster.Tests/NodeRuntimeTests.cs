@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Cluster.Tests;
 

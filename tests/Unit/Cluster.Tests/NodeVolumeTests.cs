@@ -1,6 +1,8 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 

@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cluster.Tests;
 

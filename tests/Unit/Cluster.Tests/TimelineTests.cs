@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;

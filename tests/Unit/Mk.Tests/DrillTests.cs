@@ -5,6 +5,7 @@ using MiniKube.Cli.Mk.Drills.Scenarios;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Mk.Tests;
 

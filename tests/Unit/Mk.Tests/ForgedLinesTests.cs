@@ -2,7 +2,7 @@ using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Mk.Tests;
 

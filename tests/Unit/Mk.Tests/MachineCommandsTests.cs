@@ -4,8 +4,8 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
-using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Mk.Tests;
 

@@ -3,10 +3,11 @@ using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Cli.Mk.Doctor.Checks;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Mk.Tests;
 

@@ -4,6 +4,7 @@ using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Cli.Mk.Resources.Kubeconfigs;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;

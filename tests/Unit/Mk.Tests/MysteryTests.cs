@@ -6,6 +6,7 @@ using MiniKube.Cli.Mk.Mysteries.Cases;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Mk.Tests;
 

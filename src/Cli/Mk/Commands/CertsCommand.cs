@@ -6,6 +6,7 @@ using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Pki;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -62,7 +63,7 @@ public static class CertsCommand
             }
 
             var pki = new ClusterPki(cluster.Paths, time, progress) { Validity = period };
-            var renewed = pki.Renew(PkiPlan.Local(cluster.Spec));
+            var renewed = pki.Renew(cluster.Plan.Certificates);
             await cluster.Kind.Commands().RenewContextAsync(cluster.Paths, progress, cancellationToken);
             await Console.Out.WriteLineAsync($"{renewed} certificates renewed", CancellationToken.None);
             if (pki.HasSkippedNode) throw new CommandException("some nodes still have their old certificates");

@@ -4,6 +4,7 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Commands;
 

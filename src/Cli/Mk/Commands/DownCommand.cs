@@ -3,6 +3,8 @@ using MiniKube.Cli.Mk.Commands.Nodes;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Images;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Commands;
 

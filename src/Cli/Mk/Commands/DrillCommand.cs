@@ -8,6 +8,7 @@ using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Commands;

@@ -4,6 +4,7 @@ using MiniKube.Cli.Mk.Images;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -87,12 +88,12 @@ public sealed partial class ImageCommand
             {
                 NodeImages.RequireRuntime(cluster, node);
                 using var images = new StoredImages(cluster.Spec.RuntimeSocket(node, cluster.Paths), time);
-                await action(cluster.Spec.NodeName(node), images);
+                await action(cluster.Plan.NodeName(node), images);
             }
             catch (Exception e) when (e is ClusterException or RpcException)
             {
                 var reason = e is RpcException call ? call.Status.Detail : Installation.Hint(e.Message);
-                await Console.Error.WriteLineAsync($"error: {failure} {cluster.Spec.NodeName(node)}: {reason}");
+                await Console.Error.WriteLineAsync($"error: {failure} {cluster.Plan.NodeName(node)}: {reason}");
                 isComplete = false;
             }
         }

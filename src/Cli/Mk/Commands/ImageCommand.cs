@@ -4,6 +4,7 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -88,7 +89,7 @@ public sealed partial class ImageCommand(TimeProvider time)
         var (paths, names) = (ClusterPaths.From(result.GetValue(_state)), NodeNames(result));
         var cluster = LocalCluster.Open(paths, time);
         cluster.Kind.Targets().RequireOwn(cluster, $"image {verb} --nodes", names);
-        return (cluster, names.Length > 0 ? [.. names.Select(cluster.RequireNode)] : cluster.Spec.NodeNumbers);
+        return (cluster, names.Length > 0 ? [.. names.Select(cluster.RequireNode)] : cluster.Plan.NodeNumbers);
     }
 
     private static async Task<bool> ShowAsync(ToolResult result)
@@ -103,7 +104,7 @@ public sealed partial class ImageCommand(TimeProvider time)
         CancellationToken cancellationToken)
     {
         var outcomes = await Task.WhenAll(nodes.Select(async node =>
-            (Node: cluster.Spec.NodeName(node), Error: await TryLoadAsync(cluster, node, archive, cancellationToken))));
+            (Node: cluster.Plan.NodeName(node), Error: await TryLoadAsync(cluster, node, archive, cancellationToken))));
         var loaded = string.Join(", ", outcomes.Where(o => o.Error is null).Select(o => o.Node));
         foreach (var name in loaded.Length > 0 ? archive.FullNames : []) await Console.Out.WriteLineAsync($"{name} loaded into {loaded}",
             CancellationToken.None);

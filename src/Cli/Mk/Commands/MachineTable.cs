@@ -1,8 +1,8 @@
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation;
-using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Commands;
 

@@ -9,6 +9,7 @@ using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Commands;
 

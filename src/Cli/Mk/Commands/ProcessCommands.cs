@@ -5,6 +5,8 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands;

@@ -5,6 +5,7 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 
 namespace MiniKube.Cli.Mk.Commands;

@@ -9,6 +9,7 @@ using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Manifests;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.Cli.Mk.Commands;

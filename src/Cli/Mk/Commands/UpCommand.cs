@@ -7,6 +7,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -104,7 +105,7 @@ public sealed class UpCommand
         await flags.RunAsync(planned => planned.StartAsync(progress, cancellationToken), cancellationToken);
         await new StoreGrowth(cluster, progress, time).RunAsync(cancellationToken);
         var context = user is null ? null : await new UserKubeconfig(user, paths, progress).AddAsync(cancellationToken);
-        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)),
+        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, cancellationToken)),
             CancellationToken.None);
         await Console.Out.WriteLineAsync($"\nThe cluster {UpHints.Verdict(progress)} "
             + cluster.Kind.Commands().NextSteps(cluster, context), CancellationToken.None);

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -35,7 +36,7 @@ internal static class UpHints
                 "etcdctl") ? [($". {Installation.Quote(paths.EtcdctlEnvironment)}", "then: etcdctl endpoint status --cluster -w table")]
                 : Array.Empty<(string, string)>(),
             ($"{mk} status{state}", $"shows every process and which ones lead; try `{root} kill{state} NAME`"),
-            ($"{root} ssh{state} {ClusterNetwork.NodeName(cluster.Spec.NodeNumbers[0])}", "then: crictl ps, systemctl status kubelet"),
+            ($"{root} ssh{state} {ClusterNetwork.NodeName(cluster.Plan.NodeNumbers[0])}", "then: crictl ps, systemctl status kubelet"),
         ];
         return Format(lines);
     }

@@ -5,7 +5,9 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Cli.Mk.Commands;

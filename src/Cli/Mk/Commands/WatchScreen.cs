@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Commands;
 

@@ -9,6 +9,7 @@ using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Simulated;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Commands;
 

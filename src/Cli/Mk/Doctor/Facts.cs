@@ -6,7 +6,6 @@ using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Checkups;
 using MiniKube.Machinery.Cluster.Observation.Machines;

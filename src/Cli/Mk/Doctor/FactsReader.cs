@@ -5,6 +5,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Checkups;
 using MiniKube.Machinery.Cluster.Observation.Machines;
@@ -70,7 +71,7 @@ internal static class FactsReader
         var reading = ObjectReader.ReadAsync(cluster, isBrief, deadline.Token);
         var standing = LocalMachine.IdentifyAsync(cluster.Spec, cluster.Paths, cancellationToken);
         var survey = await cluster.Kind.Doctor().SurveyAsync(cluster, sample, time, cancellationToken);
-        var processes = survey?.Processes ?? await cluster.ReadStatusAsync(sample, cancellationToken);
+        var processes = survey?.Processes ?? await cluster.Monitor.ReadStatusAsync(sample, cancellationToken);
         var isHurried = Problems.OfApi(processes).Any(p => p.IsOutage) || (isBrief && processes.Any(p => !p.IsHealthy));
         if (isHurried) deadline.CancelAfter(LimitIfFrozen);
         var checkups = ReadCheckupsAsync(cluster, survey?.Machines ?? [], time, cancellationToken);

@@ -2,7 +2,7 @@ using System.Text;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation.Checkups;
 
 namespace MiniKube.Cli.Mk.Doctor;

@@ -2,10 +2,12 @@ using Etcdserverpb;
 using Grpc.Core;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Api.Meta.Validation;
-using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 using ClusterClient = Etcdserverpb.Cluster.ClusterClient;
 
 namespace MiniKube.Cli.Mk.Doctor;

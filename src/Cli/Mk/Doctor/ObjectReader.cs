@@ -16,7 +16,7 @@ using MiniKube.Machinery.Api.Types.Metrics;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -34,7 +34,7 @@ internal sealed class ObjectReader(KubeClient client, CancellationToken deadline
     {
         try
         {
-            var worker = cluster.Spec.IsWorker ? cluster.Spec.NodeName(1) : null;
+            var worker = cluster.Spec.IsWorker ? cluster.Plan.NodeName(1) : null;
             await using var client =
                 worker is null ? cluster.Connect() : KubeClient.FromKubeConfig(cluster.Paths.Kubeconfig($"proxy-{worker}"));
             var reader = new ObjectReader(client, cancellationToken);

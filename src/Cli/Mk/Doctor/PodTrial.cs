@@ -3,8 +3,8 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 
 namespace MiniKube.Cli.Mk.Doctor;

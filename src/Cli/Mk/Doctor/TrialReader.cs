@@ -1,9 +1,9 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
-using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation.Trials;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor;
 
@@ -44,7 +44,7 @@ internal sealed class TrialReader(LocalCluster cluster, Facts facts, bool isBrie
 
     public async Task<List<TrialResult>> OnNodeAsync(int number, CancellationToken cancellationToken)
     {
-        var node = cluster.Spec.NodeName(number);
+        var node = cluster.Plan.NodeName(number);
         List<Trial> trials = [.. PlanFor(node), .. _published];
         if (!Environment.IsPrivilegedProcess) return Results(node, trials, [], "that needs sudo");
         return facts.Processes.FirstOrDefault(p => p.Process.Node == number && p.Process.Kind == ProcessKind.Kubelet)?.Pid is { } pid

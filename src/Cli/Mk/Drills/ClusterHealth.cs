@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Drills;
 
@@ -50,7 +51,7 @@ internal sealed class ClusterHealth(LocalCluster cluster, KubeClient client, Tim
 
     private async Task<IReadOnlyList<string>> ProblemsAsync(CancellationToken cancellationToken)
     {
-        var processes = await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
+        var processes = await cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
         var problems = processes.Where(p => !p.IsHealthy).Select(p => $"{p.Process.Name}: {p.Reason}").ToList();
         if (problems.Count > 0) return problems;
         try

@@ -1,5 +1,6 @@
 using MiniKube.Cli.Mk.Drills.Load;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -19,7 +20,7 @@ public sealed partial class DrillRun
     public Func<Task<bool>> LeaderIsNot(string name) => async () =>
         await cluster.FindLeaderAsync(cluster.Process(name).Spec.Kind, cancellationToken) is { } leader && leader != name;
 
-    public Task<IReadOnlyList<ProcessStatus>> StatusAsync() => cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
+    public Task<IReadOnlyList<ProcessStatus>> StatusAsync() => cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
 
     public async Task<ProcessStatus> StatusAsync(string name) => (await StatusAsync()).First(p => p.Process.Name == name);
 

@@ -1,7 +1,7 @@
 using MiniKube.Cli.Mk.Drills.Load;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Drills;
@@ -17,7 +17,7 @@ public sealed partial class DrillRun(LocalCluster cluster, KubeClient client, St
     private const int RepairAttempts = 3;
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
-    private readonly DrillWorkload _workload = new(client, cluster.Spec.Network, time);
+    private readonly DrillWorkload _workload = new(client, cluster.Plan.Network, time);
     private TimeSpan? _lastCommand;
 
     public LocalCluster Cluster => cluster;

@@ -2,6 +2,7 @@ using MiniKube.Cli.Mk.Drills.Load;
 using MiniKube.Cli.Mk.Drills.Report;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Drills;
 
@@ -11,7 +12,7 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
     /// <summary>How long the load runs before the first fault and after the last repair, for comparison.</summary>
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(3);
 
-    private readonly DrillWorkload _workload = new(client, cluster.Spec.Network, time);
+    private readonly DrillWorkload _workload = new(client, cluster.Plan.Network, time);
     private readonly ClusterHealth _health = new(cluster, client, time);
     private bool _hasBegun;
 
@@ -38,7 +39,7 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
         await run.StayAsync(Calm);
         await StepsAsync(drill, run, timeline);
         await _health.WaitAsync(cancellationToken);
-        timeline.Add(EventKind.Healthy, $"all {cluster.Processes.Count} processes and {cluster.Spec.NodeNumbers.Count} nodes");
+        timeline.Add(EventKind.Healthy, $"all {cluster.Processes.Count} processes and {cluster.Plan.NodeNumbers.Count} nodes");
         await run.StayAsync(Calm);
         var duration = timeline.Now;
         var result = await load.StopAsync(client, cancellationToken);

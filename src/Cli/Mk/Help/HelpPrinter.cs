@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using MiniKube.Cli.Mk.Needs;
-using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Help;
 
@@ -53,6 +52,6 @@ internal sealed class HelpPrinter(HelpAction usual) : SynchronousCommandLineActi
         return exitCode;
     }
 
-    private static string Names(List<IClusterKind> kinds) =>
+    private static string Names(List<ClusterKind> kinds) =>
         kinds is [var only] ? only.Name : $"{string.Join(", ", kinds.SkipLast(1).Select(kind => kind.Name))} and {kinds[^1].Name}";
 }

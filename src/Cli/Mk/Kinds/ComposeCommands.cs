@@ -1,5 +1,5 @@
 using MiniKube.Cli.Mk.Commands;
-using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Kinds;
 

@@ -1,14 +1,13 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Cli.Mk.StoreAccess;
-using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Kinds;
 
 /// <summary>The parts of one kind of cluster. They have no state.</summary>
 internal sealed record KindRow(IKindCommands Commands, IKindTargets Targets, IKindStore Store, IKindDoctor Doctor)
 {
-    private static readonly Dictionary<IClusterKind, KindRow> Rows = new()
+    private static readonly Dictionary<ClusterKind, KindRow> Rows = new()
     {
         [ClusterKinds.Local] = new(new LocalCommands(), new LocalTargets(), new LocalStoreAccess(), new LocalDoctor()),
         [ClusterKinds.Kubeadm] = new(new KubeadmCommands(), new LocalTargets(), new LocalStoreAccess(), new LocalDoctor()),
@@ -17,5 +16,5 @@ internal sealed record KindRow(IKindCommands Commands, IKindTargets Targets, IKi
         [ClusterKinds.Simulated] = new(new SimulatedCommands(), new SimulatedTargets(), new LocalStoreAccess(), new SimulatedDoctor()),
     };
 
-    public static KindRow Of(IClusterKind kind) => Rows[kind];
+    public static KindRow Of(ClusterKind kind) => Rows[kind];
 }

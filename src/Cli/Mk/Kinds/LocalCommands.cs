@@ -3,6 +3,7 @@ using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Cli.Mk.Mysteries;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Kinds;

@@ -1,10 +1,11 @@
 using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Packages;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Kinds;
 
@@ -30,7 +31,7 @@ internal class LocalDoctor : IKindDoctor
     public virtual FolderFacts? ReadVolumeFolders(LocalCluster cluster, Facts facts)
     {
         var layout = new VolumeFolders(cluster.Paths.Volumes);
-        return new(layout, cluster.Spec.NodeNumbers.Select(cluster.Spec.NodeName).ToDictionary(node => node, layout.Read));
+        return new(layout, cluster.Plan.NodeNumbers.Select(cluster.Plan.NodeName).ToDictionary(node => node, layout.Read));
     }
 
     public virtual string NameServerFix => "run `mk up`, after `mk stop resolver` if `mk status` lists that process";

@@ -1,6 +1,7 @@
 using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Kinds;

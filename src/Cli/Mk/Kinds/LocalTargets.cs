@@ -1,5 +1,6 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Kinds;

@@ -4,7 +4,9 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Kinds;
 

@@ -1,6 +1,7 @@
 using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Cli.Mk.Doctor.Checks;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;

@@ -2,6 +2,7 @@ using MiniKube.Cli.Mk.Commands.Machines;
 using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -29,7 +30,7 @@ internal sealed class MachineStoreAccess : LocalStoreAccess
     }
 
     public override IEnumerable<string> RestoreFlags(LocalCluster cluster, ProcessSpec member) =>
-        StoreSnapshot.OnlyMember(member.Name, cluster.Spec.Addresses.StorePeer(1), cluster.Paths.Store(1));
+        StoreSnapshot.OnlyMember(member.Name, cluster.Plan.Addresses.StorePeer(1), cluster.Paths.Store(1));
 
     public override string DescribeRestore(LocalCluster cluster, string source) =>
         $"restored {cluster.Spec.RequireMachine().StoreName} from {source}, as the only member of a new store\n\n"

@@ -1,5 +1,7 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Images;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
 

@@ -1,9 +1,9 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Simulated;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
-using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Cli.Mk.Kinds;
 
@@ -32,7 +32,7 @@ internal sealed class SimulatedCommands : LocalCommands
     public override async Task<(string Text, bool IsHealthy)> ReadStatusAsync(LocalCluster cluster, TimeSpan sample, bool allNodes,
         TimeProvider time, CancellationToken cancellationToken)
     {
-        var processes = await cluster.ReadStatusAsync(sample, cancellationToken);
+        var processes = await cluster.Monitor.ReadStatusAsync(sample, cancellationToken);
         var tables = StatusTable.Full(processes) + StatusCommand.Tenancy(cluster.Spec);
         return (tables + SimulatedTables.Text(cluster.Paths, processes, allNodes), processes.All(p => p.IsHealthy));
     }

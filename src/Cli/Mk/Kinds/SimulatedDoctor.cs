@@ -1,7 +1,7 @@
 using MiniKube.Cli.Mk.Doctor;
-using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Kinds;
 

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Mysteries;

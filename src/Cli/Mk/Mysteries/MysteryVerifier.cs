@@ -7,6 +7,8 @@ using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Api.Types.Scheduling;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -105,9 +107,9 @@ internal sealed class MysteryVerifier(LocalCluster cluster, KubeClient client, T
             cancellationToken),
         .. cluster.Faults.Read().Select(f => $"{f.Target} has the fault {f.Kind}"),
         .. CertificateInventory.Read(cluster.Paths).Where(c => c.Expires < time.GetUtcNow()).Select(c => $"{c.Name} has expired"),
-        .. MachineReader.CpuLimits(await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)).Select(l => $"{l.Key} has {l.Value}"),
+        .. MachineReader.CpuLimits(await cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, cancellationToken)).Select(l => $"{l.Key} has {l.Value}"),
         .. cluster.Processes.Select(p => p.Spec.StaticPod?.Manifest(cluster.Paths)).OfType<string>().Select(File.ReadAllText),
-        .. cluster.Spec.NodeNumbers.SelectMany(n => LeakedAddresses.Leaked(cluster.Paths.Node(n))),
+        .. cluster.Plan.NodeNumbers.SelectMany(n => LeakedAddresses.Leaked(cluster.Paths.Node(n))),
     ];
 
     private async Task<IEnumerable<string>> DescribeAsync<T>(Func<T, string> describe, CancellationToken cancellationToken)

@@ -1,6 +1,6 @@
 using MiniKube.Cli.Mk.Drills;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Tls;
 
@@ -31,7 +31,7 @@ internal sealed partial class Scene(LocalCluster cluster, KubeClient client, Cas
 
     /// <summary>Checks that all processes of these kinds run, and not only enough of them to hide the symptom.</summary>
     public async Task<string?> CheckProcessesAsync(params ProcessKind[] kinds) => Reasons.Unless(
-        (await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)).All(p => !kinds.Contains(p.Process.Kind) || p.IsHealthy),
+        (await cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, cancellationToken)).All(p => !kinds.Contains(p.Process.Kind) || p.IsHealthy),
         Reasons.Cause);
 
     /// <summary>Keeps a private text on disk until the mystery has ended, such as the content of a file that is about to change.</summary>

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Runtime.InteropServices;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Simulated;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Needs;
 
@@ -23,7 +23,7 @@ internal static partial class Admission
         MemberProof.Require(parsed);
     }
 
-    private static void CheckRoot(ParseResult parsed, IClusterKind? kind, string[] args, bool isRoot)
+    private static void CheckRoot(ParseResult parsed, ClusterKind? kind, string[] args, bool isRoot)
     {
         var command = parsed.CommandResult.Command;
         if (command.DeclaredRoot() is not { } root || !root.AppliesTo(kind, parsed.CommandResult)) return;
@@ -41,7 +41,7 @@ internal static partial class Admission
 
     /// <returns>The kind of cluster that the command line is about; null if that is not known.</returns>
     /// <exception cref="CommandException">The command does not work there.</exception>
-    public static IClusterKind? CheckCluster(ParseResult parsed)
+    public static ClusterKind? CheckCluster(ParseResult parsed)
     {
         if (ClusterChoice.Find(parsed) is not { } paths) return null;
         var (command, saved) = (parsed.CommandResult.Command, KindIn(paths));
@@ -55,7 +55,7 @@ internal static partial class Admission
     }
 
     /// <summary>Null if the folder has no cluster that this user can read.</summary>
-    public static IClusterKind? KindIn(ClusterPaths paths) => SpecIn(paths)?.Kind;
+    public static ClusterKind? KindIn(ClusterPaths paths) => SpecIn(paths)?.Kind;
 
     /// <inheritdoc cref="KindIn"/>
     public static ClusterSpec? SpecIn(ClusterPaths paths)

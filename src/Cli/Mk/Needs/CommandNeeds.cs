@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Runtime.CompilerServices;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Needs;
 
@@ -34,5 +35,5 @@ internal static class CommandNeeds
 
     public static RootNeed? DeclaredRoot(this Command command) => OfRoot.TryGetValue(command, out var need) ? need : null;
 
-    public static bool WorksIn(this Command command, IClusterKind kind) => command.DeclaredNeeds()?.All(need => need.IsMetBy(kind)) ?? true;
+    public static bool WorksIn(this Command command, ClusterKind kind) => command.DeclaredNeeds()?.All(need => need.IsMetBy(kind)) ?? true;
 }

@@ -4,6 +4,7 @@ using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Needs;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Needs;
 
@@ -11,11 +12,11 @@ internal sealed record Need(ClusterFeatures Features, string Advice)
     /// <summary>Continues the advice with what depends on the contents of the state folder.</summary>
     public Func<ClusterPaths, string>? MoreAdvice { get; init; }
 
-    public bool IsMetBy(IClusterKind kind) => kind.Has(Features);
+    public bool IsMetBy(ClusterKind kind) => kind.Has(Features);
 
     /// <param name="subject">What has the need, such as a command in quotes.</param>
     /// <exception cref="CommandException">The kind does not meet it.</exception>
-    public void Check(string subject, IClusterKind kind, ClusterPaths paths)
+    public void Check(string subject, ClusterKind kind, ClusterPaths paths)
     {
         if (IsMetBy(kind)) return;
         throw new CommandException(
@@ -31,7 +32,7 @@ internal sealed record RootNeed(ClusterFeatures? OnlyOn, Option<bool>? OnlyWith)
     public bool IsUnconditional => OnlyOn is null && OnlyWith is null;
 
     /// <param name="kind">Null if there is no cluster that this user can read.</param>
-    public bool AppliesTo(IClusterKind? kind) => kind is null ? OnlyOn is null : kind.NeedsRoot && kind.Has(OnlyOn ?? ClusterFeatures.None);
+    public bool AppliesTo(ClusterKind? kind) => kind is null ? OnlyOn is null : kind.NeedsRoot && kind.Has(OnlyOn ?? ClusterFeatures.None);
 
-    public bool AppliesTo(IClusterKind? kind, CommandResult given) => AppliesTo(kind) && (OnlyWith is null || given.GetValue(OnlyWith));
+    public bool AppliesTo(ClusterKind? kind, CommandResult given) => AppliesTo(kind) && (OnlyWith is null || given.GetValue(OnlyWith));
 }

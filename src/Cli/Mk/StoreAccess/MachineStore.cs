@@ -3,6 +3,8 @@ using System.Text.Json.Serialization;
 using Grpc.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Cli.Mk.StoreAccess;
 
@@ -48,7 +50,7 @@ internal static class MachineStore
     public static async Task RequireOthersStoppedAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
         var peers = (await InspectAsync(cluster.Paths, cancellationToken))?.OtherPeerUrls ?? KnownPeers(cluster.Spec, cluster.Paths);
-        var others = peers.Select(AtPeer).Where(m => m.Url != cluster.Spec.Addresses.Store(1)).ToList();
+        var others = peers.Select(AtPeer).Where(m => m.Url != cluster.Plan.Addresses.Store(1)).ToList();
         var target = StoreTarget.Of(cluster.Paths, others);
         var answers = await Task.WhenAll(others.Select(member => target.StatusAsync(member, cancellationToken)));
         var running = others.Where((_, i) => answers[i] is not null).Select(m => m.Name).ToList();

@@ -1,5 +1,7 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.StoreAccess;
@@ -9,7 +11,7 @@ namespace MiniKube.Cli.Mk.StoreAccess;
 /// </summary>
 public sealed class StoreGrowth(LocalCluster cluster, Progress progress, TimeProvider time)
 {
-    private readonly ControlPlaneAddresses _addresses = cluster.Spec.Addresses;
+    private readonly ControlPlaneAddresses _addresses = cluster.Plan.Addresses;
 
     /// <summary>Notes in the new spec that it has more stores than the saved one.</summary>
     public static ClusterSpec Plan(ClusterSpec spec, ClusterSpec? saved) => saved is null || spec.Stores <= saved.Stores

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using Etcdserverpb;
 using Grpc.Core;
-using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
 

@@ -1,6 +1,7 @@
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Tracing;
 using MiniKube.Machinery.Tracing;

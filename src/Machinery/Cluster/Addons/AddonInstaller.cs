@@ -10,6 +10,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Machinery.Client.Discovery;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Machinery.Cluster.Addons;
 

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -27,7 +28,7 @@ internal sealed class AddonReadiness(LocalCluster cluster, KubeClient client, st
     /// <summary>A container without a probe is ready from its start, even if it crashes at once.</summary>
     private static readonly TimeSpan MinRunTime = TimeSpan.FromSeconds(3);
 
-    private readonly string[] _nodes = [.. cluster.Spec.NodeNumbers.Select(cluster.Spec.NodeName)];
+    private readonly string[] _nodes = [.. cluster.Plan.NodeNumbers.Select(cluster.Plan.NodeName)];
     private readonly Dictionary<string, int> _restartsBefore = [];
     private bool _isFirstLook = true;
 

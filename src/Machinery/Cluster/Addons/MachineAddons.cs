@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Machinery.Cluster.Addons;
 

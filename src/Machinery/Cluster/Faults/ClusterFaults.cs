@@ -1,6 +1,8 @@
 using System.Text.Json;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Processes.Disks;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Tls;
 
@@ -18,7 +20,7 @@ public sealed class ClusterFaults
     private readonly TimeProvider _time;
     private readonly NetworkCuts _cuts;
 
-    internal ClusterFaults(LocalCluster cluster, TimeProvider time) => (_cluster, _time, _cuts) = (cluster, time, new NetworkCuts(cluster));
+    public ClusterFaults(LocalCluster cluster) => (_cluster, _time, _cuts) = (cluster, cluster.Time, new NetworkCuts(cluster));
 
     private IFaultProvider Provider => _cluster.Kind.FaultsOf(_cluster);
 
@@ -106,7 +108,7 @@ public sealed class ClusterFaults
         if (!File.Exists(RecordFile)) return [];
         using var _ = await LockAsync(cancellationToken).ConfigureAwait(false);
         var before = Read();
-        var healed = before.Where(f => name is null || name == _cluster.Spec.Topology.MachineName
+        var healed = before.Where(f => name is null || name == _cluster.Plan.MachineName
             || (process is null ? f.Affects(name) : f.AffectedName(process) is not null)).ToList();
         List<Fault> rest = [.. before.Except(healed)];
         await _cuts.ReplaceAsync(Cuts(before), Cuts(rest), cancellationToken).ConfigureAwait(false);
@@ -194,4 +196,13 @@ public sealed class ClusterFaults
 
     private Task<IDisposable> LockAsync(CancellationToken cancellationToken) =>
         FileLock.TakeAsync(Path.Combine(_cluster.Paths.Run, "breaking"), _time, cancellationToken);
+}
+
+/// <summary>The way from a cluster to its faults.</summary>
+public static class FaultsOfCluster
+{
+    extension(LocalCluster cluster)
+    {
+        public ClusterFaults Faults => new(cluster);
+    }
 }

@@ -52,3 +52,15 @@ public sealed record ExternalRuntime(string Endpoint)
         return isContainerd ? null : throw new ClusterException($"neither CRI-O nor containerd (asked with ctr) responds at {Socket}");
     }
 }
+
+/// <summary>The container runtime of a cluster's nodes.</summary>
+public static class SpecRuntime
+{
+    extension(ClusterSpec spec)
+    {
+        /// <summary>Null if the nodes run our own containerd.</summary>
+        public ExternalRuntime? ExternalRuntime => spec.Machine?.RuntimeEndpoint is { } endpoint ? new(endpoint) : null;
+
+        public string RuntimeSocket(int node, ClusterPaths paths) => spec.ExternalRuntime?.Socket ?? paths.ContainerdSocket(node);
+    }
+}

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Machinery.Cluster.Joining;
 

@@ -4,8 +4,9 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
-using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -38,15 +39,15 @@ public static class MachineApiAddress
 
     /// <summary>Gives a machine of the control plane the cluster's address, or none. The certificate has it before the proxy does.
     /// </summary>
-    public static async Task AdoptAsync(string? address, ClusterPaths paths, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task AdoptAsync(string? address, LocalCluster cluster, CancellationToken cancellationToken)
     {
+        var paths = cluster.Paths;
         if (ClusterSpec.Load(paths) is not { IsWorker: false } spec) return;
         var machine = spec.RequireMachine();
         if (machine.ApiAddress == address && IsWritten(address, paths)) return;
-        var changed = spec.On(machine with { ApiAddress = address });
-        changed.Validate();
-        changed.Save(paths);
-        await new MachineCertificates(changed, paths, time).EnsureAsync(cancellationToken).ConfigureAwait(false);
+        var changed = cluster.With(spec.On(machine with { ApiAddress = address }));
+        changed.Spec.Save(paths);
+        await new MachineCertificates(changed).EnsureAsync(cancellationToken).ConfigureAwait(false);
         Write(address, paths);
     }
 
@@ -73,7 +74,7 @@ public static class MachineApiAddress
     }
 
     /// <summary>The checks that need nothing but the spec.</summary>
-    internal static void Validate(MachineSpec machine, ClusterSpec cluster)
+    internal static void Validate(MachineSpec machine, ClusterPlan plan)
     {
         if (machine.ApiAddress is not { } text) return;
         var address = ClusterRanges.ParseHost(Flag, text);
@@ -81,8 +82,8 @@ public static class MachineApiAddress
             throw new ClusterException($"{text} cannot be both the address of this machine and the {Flag}, which moves between machines");
         if (machine.LoadBalancerPool.Any(pool => IPNetwork.Parse(pool).Contains(address)))
             throw new ClusterException($"{Flag} {text} must not be in the {AddressPools.Flag}");
-        if (ClusterRanges.Of(cluster).FirstOrDefault(r => IPNetwork.Parse(r.Get(cluster)).Contains(address)) is { } range)
-            throw Taken(text, $"in the cluster's {range.Flag} {range.Get(cluster)}");
+        if (plan.Ranges.FirstOrDefault(r => IPNetwork.Parse(r.Get(plan.Spec)).Contains(address)) is { } range)
+            throw Taken(text, $"in the cluster's {range.Flag} {range.Get(plan.Spec)}");
     }
 
     internal static void RequireFree(string text, IPNetwork? subnet, IEnumerable<(IPAddress Address, string Use)> taken)

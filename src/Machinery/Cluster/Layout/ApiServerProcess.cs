@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -5,10 +6,10 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// <summary>An API server, with the flags of kube-apiserver.</summary>
 public static class ApiServerProcess
 {
-    public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
+    public static ProcessSpec Of(int n, ClusterPlan plan, ClusterPaths paths)
     {
         var name = $"apiserver-{n}";
-        var (host, port) = spec.Addresses.ApiServer(n);
+        var (host, port) = plan.Addresses.ApiServer(n);
         return new ProcessSpec
         {
             Name = name,
@@ -23,7 +24,7 @@ public static class ApiServerProcess
                 $"--bind-address={host}",
                 $"--advertise-address={host}",
                 $"--secure-port={port}",
-                $"--etcd-servers={spec.Addresses.Stores}",
+                $"--etcd-servers={plan.Addresses.Stores}",
                 $"--etcd-cafile={paths.PkiFile("etcd/ca.crt")}",
                 $"--etcd-certfile={paths.PkiFile("apiserver-etcd-client.crt")}",
                 $"--etcd-keyfile={paths.PkiFile("apiserver-etcd-client.key")}",
@@ -40,8 +41,8 @@ public static class ApiServerProcess
                 $"--service-account-key-file={paths.PkiFile("sa.pub")}",
                 $"--service-account-signing-key-file={paths.PkiFile("sa.key")}",
                 $"--service-account-issuer=https://kubernetes.default.svc.{ClusterNetwork.ClusterDomain}",
-                $"--service-cluster-ip-range={spec.ServiceCidrs}",
-                $"--control-plane-endpoint={spec.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}",
+                $"--service-cluster-ip-range={plan.Spec.ServiceCidrs}",
+                $"--control-plane-endpoint={plan.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}",
                 "--history-retention=30m",
                 "--authorization-mode=Node,RBAC",
                 $"--encryption-provider-config={paths.EncryptionConfig}",

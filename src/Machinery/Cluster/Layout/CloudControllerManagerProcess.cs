@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -30,13 +31,10 @@ public static class CloudControllerManagerProcess
         };
     }
 
-    internal static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
+    internal static ProcessSpec Of(int n, ClusterPlan plan, ClusterPaths paths)
     {
         var process = Of(n, paths);
-        return !spec.IsDisabled(OptionalParts.LoadBalancer) ? process
+        return !plan.Spec.IsDisabled(OptionalParts.LoadBalancer) ? process
             : process with { Arguments = [.. process.Arguments, "--controllers=*,-service-lb-controller"] };
     }
-
-    /// <summary>The addresses and machines of the cloud. It is read again when it changes.</summary>
-    public static string Config(ClusterSpec spec) => spec.Plan.CloudConfig;
 }

@@ -1,12 +1,13 @@
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
 
-/// <summary>The pure plan of a cluster: every process with its flags, in the order in which they are started.</summary>
-public static class ClusterLayout
+/// <summary>The flags that processes get in every kind of cluster.</summary>
+internal static class ClusterLayout
 {
-    public static IReadOnlyList<ProcessSpec> Plan(ClusterSpec spec, ClusterPaths paths) =>
-        [.. spec.Plan.Processes(paths).Select(process => Component.Apply(WithTenancy(process, spec), spec))];
+    /// <summary>Adds the limits for tenants, and then the user's flags.</summary>
+    public static ProcessSpec WithSettings(ProcessSpec process, ClusterPlan plan) => Component.Apply(WithTenancy(process, plan.Spec), plan);
 
     internal static string TraceFlag(ProcessSpec process, ClusterPaths paths) => $"--trace-file={paths.Trace(process.Name)}";
 

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -50,15 +51,15 @@ public sealed record Component(string Name, ProcessKind Kind, IReadOnlyList<stri
 
     /// <summary>Adds the user's flags. Ours of the same names are removed, because a repeated flag would extend a list. The taint of the
     /// control plane stays beside the user's taints.</summary>
-    internal static ProcessSpec Apply(ProcessSpec process, ClusterSpec spec) =>
-        All.FirstOrDefault(c => c.Kind == process.Kind)?.FlagsIn(spec) is [_, ..] flags
+    internal static ProcessSpec Apply(ProcessSpec process, ClusterPlan plan) =>
+        All.FirstOrDefault(c => c.Kind == process.Kind)?.FlagsIn(plan) is [_, ..] flags
             ? process with
             {
                 Arguments =
                 [
                     .. process.Arguments.Where(ours => ours == KubeletProcess.ControlPlaneTaint
                         || !flags.Select(NameOf).Contains(NameOf(ours))),
-                    .. process.Kind == ProcessKind.Kubelet ? KubeletProcess.YieldToFile([.. flags.Select(NameOf)], spec) : [],
+                    .. process.Kind == ProcessKind.Kubelet ? KubeletProcess.YieldToFile([.. flags.Select(NameOf)], plan) : [],
                     .. flags,
                 ],
             }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -6,24 +7,24 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// <summary>The console: a web page for this machine only.</summary>
 public static class ConsoleProcess
 {
-    public static ProcessSpec Of(ClusterSpec spec, ClusterPaths paths) => new()
+    public static ProcessSpec Of(ClusterPlan plan, ClusterPaths paths) => new()
     {
         Name = "console",
         Kind = ProcessKind.Console,
         FileName = paths.Binary("mk-console"),
-        Address = Address(spec),
-        HealthUrl = Address(spec) + "/livez",
+        Address = Address(plan),
+        HealthUrl = Address(plan) + "/livez",
         LogFile = paths.Log("console"),
         Environment = RuntimeSettings.Agent,
         Arguments =
         [
             $"--kubeconfig={paths.AdminKubeconfig}",
-            $"--port={spec.ConsolePort.ToString(CultureInfo.InvariantCulture)}",
+            $"--port={plan.Spec.ConsolePort.ToString(CultureInfo.InvariantCulture)}",
             $"--token-file={paths.ConsoleToken}",
             $"--mk={paths.Binary("mk")}",
             $"--state={paths.Root}",
             $"--logs-dir={paths.Logs}",
-            .. spec.Plan.ConsoleFlags,
+            .. plan.ConsoleFlags,
         ],
     };
 

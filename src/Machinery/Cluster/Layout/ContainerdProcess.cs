@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -5,10 +6,10 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// <summary>A controller manager, with the flags of kube-controller-manager.</summary>
 public static class ControllerManagerProcess
 {
-    public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
+    public static ProcessSpec Of(int n, ClusterPlan plan, ClusterPaths paths)
     {
         var name = $"controller-manager-{n}";
-        var (host, port) = (spec.Addresses.Host(n), spec.Addresses.Port(ControlPlaneAddresses.ControllerManagerPort, n));
+        var (host, port) = (plan.Addresses.Host(n), plan.Addresses.Port(ControlPlaneAddresses.ControllerManagerPort, n));
         return new ProcessSpec
         {
             Name = name,
@@ -28,9 +29,9 @@ public static class ControllerManagerProcess
                 $"--cluster-signing-cert-file={paths.PkiFile("ca.crt")}",
                 $"--cluster-signing-key-file={paths.PkiFile("ca.key")}",
                 "--allocate-node-cidrs=true",
-                $"--cluster-cidr={spec.PodCidrs}",
+                $"--cluster-cidr={plan.Spec.PodCidrs}",
                 "--node-cidr-mask-size=24",
-                $"--service-cluster-ip-range={spec.ServiceCidrs}",
+                $"--service-cluster-ip-range={plan.Spec.ServiceCidrs}",
                 .. LeaderElection.Flags(name),
             ],
         };

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Protections;
 
 namespace MiniKube.Machinery.Cluster.Layout;

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -18,12 +19,12 @@ public static class KubeletProcess
 
     public static TimeSpan ShutdownGrace { get; } = TimeSpan.FromSeconds(30);
 
-    public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
+    public static ProcessSpec Of(int n, ClusterPlan plan, ClusterPaths paths)
     {
-        var node = spec.NodeName(n);
+        var node = plan.NodeName(n);
         var name = $"kubelet-{node}";
         var folders = new NodeFolders(n, paths);
-        string[] verifiedPulls = spec.MultiTenant ? [$"--registry-config-dir={ContainerdProcess.RegistryFolder(n, paths)}"] : [];
+        string[] verifiedPulls = plan.Spec.MultiTenant ? [$"--registry-config-dir={ContainerdProcess.RegistryFolder(n, paths)}"] : [];
         return new ProcessSpec
         {
             Name = name,
@@ -31,15 +32,15 @@ public static class KubeletProcess
             Node = n,
             NetworkNamespace = ClusterNetwork.NodeNamespace(n),
             FileName = paths.Binary("mk-kubelet"),
-            Address = $"https://{spec.NodeIp(n)}:10250",
-            HealthUrl = $"http://{spec.NodeIp(n)}:10248/healthz",
+            Address = $"https://{plan.NodeIp(n)}:10250",
+            HealthUrl = $"http://{plan.NodeIp(n)}:10248/healthz",
             LogFile = paths.Log(name),
             Environment = RuntimeSettings.Agent,
             Arguments =
             [
                 $"--kubeconfig={paths.Kubeconfig("kubelet-" + node)}",
                 $"--hostname-override={node}",
-                $"--node-ip={string.Join(',', spec.NodeIps(n))}",
+                $"--node-ip={string.Join(',', plan.NodeIps(n))}",
                 $"--container-runtime-endpoint=unix://{paths.ContainerdSocket(n)}",
                 .. verifiedPulls,
                 $"--registry-mirrors-dir={ContainerdProcess.RegistryFolder(n, paths)}",
@@ -49,8 +50,8 @@ public static class KubeletProcess
                 $"--root-dir={folders.Kubelet}",
                 "--standard-paths=true",
                 $"--cgroup-root={NodeCgroup.Root(n)}",
-                $"--capacity=cpu={spec.NodeCpu},memory={spec.NodeMemory}",
-                $"--nodes-on-machine={spec.NodeNumbers.Count}",
+                $"--capacity=cpu={plan.Spec.NodeCpu},memory={plan.Spec.NodeMemory}",
+                $"--nodes-on-machine={plan.NodeNumbers.Count}",
                 $"--userns-id-range={n * IdsPerNode}:{IdsPerNode}",
                 $"--tls-cert-file={paths.PkiFile($"kubelet-{node}.crt")}",
                 $"--tls-private-key-file={paths.PkiFile($"kubelet-{node}.key")}",
@@ -59,13 +60,13 @@ public static class KubeletProcess
                 $"--eviction-hard={EvictionThresholds}",
                 "--eviction-pressure-transition-period=0s",
                 "--image-gc-high-threshold=100",
-                $"--healthz-bind-address={spec.NodeIp(n)}",
-                $"--cluster-dns={spec.ClusterDns}",
+                $"--healthz-bind-address={plan.NodeIp(n)}",
+                $"--cluster-dns={plan.Spec.ClusterDns}",
                 $"--cluster-domain={ClusterNetwork.ClusterDomain}",
-                $"--resolv-conf={spec.Plan.ResolvConf(paths)}",
+                $"--resolv-conf={plan.ResolvConf(paths)}",
                 $"--shutdown-grace-period={ShutdownGrace.TotalSeconds}s",
                 "--shutdown-grace-period-critical-pods=10s",
-                .. spec.Plan.KubeletFlags(n, paths),
+                .. plan.KubeletFlags(n, paths),
                 .. ClusterNetwork.IsControlPlaneNode(n) ? [ControlPlaneTaint] : Array.Empty<string>(),
             ],
         };
@@ -73,12 +74,12 @@ public static class KubeletProcess
 
     /// <summary>If the user has given a configuration file, returns the flag that lets it override our choices.</summary>
     /// <param name="given">The names of the user's flags.</param>
-    internal static string[] YieldToFile(string[] given, ClusterSpec spec)
+    internal static string[] YieldToFile(string[] given, ClusterPlan plan)
     {
         string[] choices =
         [
             "kube-reserved", "eviction-pressure-transition-period", "image-gc-high-threshold", "shutdown-grace-period",
-            "shutdown-grace-period-critical-pods", .. spec.Plan.KeepsThresholds ? [] : (string[])["eviction-hard"],
+            "shutdown-grace-period-critical-pods", .. plan.KeepsThresholds ? [] : (string[])["eviction-hard"],
         ];
         return given.Contains("config") ? [$"--default-flags={string.Join(',', choices.Except(given))}"] : [];
     }

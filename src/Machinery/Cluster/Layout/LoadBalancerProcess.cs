@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Protections;
 
@@ -9,22 +10,22 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// </summary>
 public static class LoadBalancerProcess
 {
-    public static ProcessSpec Of(ClusterSpec spec, ClusterPaths paths) => new()
+    public static ProcessSpec Of(ClusterPlan plan, ClusterPaths paths) => new()
     {
         Name = "haproxy",
         Kind = ProcessKind.LoadBalancer,
         FileName = "haproxy",
-        Address = spec.Network.ServerUrl,
-        HealthUrl = spec.Network.ServerUrl + "/livez",
+        Address = plan.Network.ServerUrl,
+        HealthUrl = plan.Network.ServerUrl + "/livez",
         LogFile = paths.Log("haproxy"),
         Arguments = ["-db", "-f", ConfigFile(paths)],
     };
 
     public static string ConfigFile(ClusterPaths paths) => Path.Combine(paths.Conf, "haproxy.cfg");
 
-    public static string Config(ClusterSpec spec) => Config([], [$"{spec.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}",
+    public static string Config(ClusterPlan plan) => Config([], [$"{plan.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}",
             $"127.0.0.1:{ClusterNetwork.LoadBalancerPort}"],
-        [.. Enumerable.Range(1, spec.ApiServers).Select(spec.Addresses.ApiServer).Select(server => $"{server.Host}:{server.Port}")]);
+        [.. Enumerable.Range(1, plan.Spec.ApiServers).Select(plan.Addresses.ApiServer).Select(server => $"{server.Host}:{server.Port}")]);
 
     /// <param name="globals">Further lines of the section <c>global</c>.</param>
     /// <param name="servers">The address of each API server, perhaps followed by options. The n-th is called <c>apiserver-n</c>.</param>

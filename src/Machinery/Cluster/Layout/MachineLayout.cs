@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Formats;
 
@@ -8,7 +9,7 @@ namespace MiniKube.Machinery.Cluster.Layout;
 
 /// <summary>The processes of one machine of <c>mk init</c> or <c>mk join</c>. Each is that of <c>mk up</c>, in the machine's own
 /// namespaces, with the machine's name after its kind, and with the few flags that differ.</summary>
-internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, ClusterPaths paths)
+internal sealed class MachineLayout(MachineSpec machine, ClusterPlan plan, ClusterPaths paths)
 {
     public IEnumerable<ProcessSpec> Processes =>
     [
@@ -19,12 +20,12 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         Agent(),
         WithRuntime(Kubelet()),
         Proxy(),
-        .. spec.ConsolePort == 0 ? Array.Empty<ProcessSpec>() : [ConsoleProcess.Of(spec, paths) with { Unit = Unit("console") }],
+        .. plan.Spec.ConsolePort == 0 ? Array.Empty<ProcessSpec>() : [ConsoleProcess.Of(plan, paths) with { Unit = Unit("console") }],
     ];
 
-    private ProcessSpec Store() => WithFlags(Rename(StoreProcess.Of(1, spec, paths), "store"),
+    private ProcessSpec Store() => WithFlags(Rename(StoreProcess.Of(1, plan, paths), "store"),
         ("--name", machine.StoreName),
-        ("--initial-cluster", machine.InitialCluster ?? $"{machine.StoreName}={spec.Addresses.StorePeer(1)}"),
+        ("--initial-cluster", machine.InitialCluster ?? $"{machine.StoreName}={plan.Addresses.StorePeer(1)}"),
         ("--initial-cluster-state", machine.InitialCluster is null ? "new" : "existing"),
         ("--data-marker-file", Path.Combine(paths.Conf, "store.started")),
         ("--backup-interval", machine.Backups.Interval),
@@ -32,7 +33,7 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         ("--backup-s3-url", machine.Backups.Url),
         ("--backup-s3-config", machine.Backups.Url is null ? null : paths.PkiFile(ClusterKeys.BucketFile)));
 
-    private ProcessSpec ApiServer() => WithFlags(Rename(ApiServerProcess.Of(1, spec, paths), "apiserver"),
+    private ProcessSpec ApiServer() => WithFlags(Rename(ApiServerProcess.Of(1, plan, paths), "apiserver"),
         ("--bind-address", "0.0.0.0"),
         ("--control-plane-endpoint", null),
         ("--etcd-discover-members", "true"),
@@ -40,16 +41,16 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
 
     private IEnumerable<ProcessSpec> Controllers()
     {
-        yield return Candidate(ControllerManagerProcess.Of(1, spec, paths), "controller-manager");
-        if (spec.CloudControllerManagers > 0)
-            yield return Candidate(CloudControllerManagerProcess.Of(1, spec, paths), "cloud-controller-manager");
-        yield return Candidate(SchedulerProcess.Of(1, spec, paths), "scheduler");
+        yield return Candidate(ControllerManagerProcess.Of(1, plan, paths), "controller-manager");
+        if (plan.Spec.CloudControllerManagers > 0)
+            yield return Candidate(CloudControllerManagerProcess.Of(1, plan, paths), "cloud-controller-manager");
+        yield return Candidate(SchedulerProcess.Of(1, plan, paths), "scheduler");
     }
 
     private ProcessSpec Candidate(ProcessSpec process, string kind) =>
         WithFlags(Rename(process, kind), ("--leader-elect-identity", $"{kind}-{machine.Name}"));
 
-    private ProcessSpec Balancer() => Rename(LoadBalancerProcess.Of(spec, paths), "haproxy") with
+    private ProcessSpec Balancer() => Rename(LoadBalancerProcess.Of(plan, paths), "haproxy") with
     {
         Address = MachineSpec.ServerUrl,
         HealthUrl = MachineSpec.ServerUrl + "/livez",
@@ -68,7 +69,7 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
 
     /// <summary>A machine has the defaults of Kubernetes. One that was set up without a reservation keeps the thresholds that it had,
     /// so that an upgrade evicts nothing.</summary>
-    private ProcessSpec Kubelet() => WithFlags(Rename(KubeletProcess.Of(1, spec, paths), "kubelet"),
+    private ProcessSpec Kubelet() => WithFlags(Rename(KubeletProcess.Of(1, plan, paths), "kubelet"),
         ("--capacity", null),
         ("--nodes-on-machine", null),
         ("--kube-reserved", machine.KubeReserved),
@@ -85,7 +86,7 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         ("--resolv-conf", machine.ResolvConf ?? "/etc/resolv.conf"));
 
     /// <summary>Whether the user's period leaves no room for that of critical pods.</summary>
-    private bool HasShortShutdown => spec.ComponentFlags?.GetValueOrDefault("kubelet")?.Select(flag => flag.Split('=', 2))
+    private bool HasShortShutdown => plan.Spec.ComponentFlags?.GetValueOrDefault("kubelet")?.Select(flag => flag.Split('=', 2))
         .LastOrDefault(flag => flag[0] == "--shutdown-grace-period") is [_, var period]
         && GoDuration.TryParse(period, out var span) && span <= TimeSpan.FromSeconds(10);
 
@@ -97,8 +98,8 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterSpec spec, Clust
         ("--repair-images", null),
         ("--cni-conf-file", machine.HasPodNetwork ? ExternalCni.ConfigFile : null));
 
-    private ProcessSpec Proxy() => WithFlags(Rename(ProxyProcess.Of(1, spec, paths), "proxy"),
-        ("--load-balancer-cidrs", machine.LoadBalancerPool.Count > 0 && !spec.IsDisabled(OptionalParts.LoadBalancer)
+    private ProcessSpec Proxy() => WithFlags(Rename(ProxyProcess.Of(1, plan, paths), "proxy"),
+        ("--load-balancer-cidrs", machine.LoadBalancerPool.Count > 0 && !plan.Spec.IsDisabled(OptionalParts.LoadBalancer)
             ? string.Join(',', machine.LoadBalancerPool) : null),
         ("--api-servers", null),
         ("--api-address-file", machine.IsControlPlane ? MachineApiAddress.FileOf(paths) : null),

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -5,16 +6,16 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// <summary>The proxy of a node, with the flags of kube-proxy.</summary>
 public static class ProxyProcess
 {
-    public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
+    public static ProcessSpec Of(int n, ClusterPlan plan, ClusterPaths paths)
     {
-        var node = spec.NodeName(n);
+        var node = plan.NodeName(n);
         var name = $"proxy-{node}";
         // Without Services it still makes the routes and policies of pods, and leaves the usual ports to kube-proxy.
-        var (mode, healthPort) = spec.IsDisabled(OptionalParts.Proxy) ? ("none", 10356) : (spec.ProxyMode, 10256);
-        string[] balancers = spec.IsDisabled(OptionalParts.LoadBalancer) ? [] : [$"--load-balancer-cidrs={spec.Network.LoadBalancerCidr}"];
-        var address = $"{spec.NodeIp(n)}:{healthPort}";
+        var (mode, healthPort) = plan.Spec.IsDisabled(OptionalParts.Proxy) ? ("none", 10356) : (plan.Spec.ProxyMode, 10256);
+        string[] balancers = plan.Spec.IsDisabled(OptionalParts.LoadBalancer) ? [] : [$"--load-balancer-cidrs={plan.Network.LoadBalancerCidr}"];
+        var address = $"{plan.NodeIp(n)}:{healthPort}";
         // Including those that can be added later, without a restart of the proxy.
-        var servers = Enumerable.Range(1, ClusterSpec.MaxReplicas).Select(new ControlPlaneAddresses(spec).ApiServer);
+        var servers = Enumerable.Range(1, ClusterSpec.MaxReplicas).Select(plan.Addresses.ApiServer);
         return new ProcessSpec
         {
             Name = name,
@@ -30,16 +31,16 @@ public static class ProxyProcess
             [
                 $"--kubeconfig={paths.Kubeconfig("proxy-" + node)}",
                 $"--hostname-override={node}",
-                $"--cluster-cidr={spec.PodCidrs}",
+                $"--cluster-cidr={plan.Spec.PodCidrs}",
                 $"--proxy-mode={mode}",
                 .. balancers,
                 $"--api-servers={string.Join(',', servers.Select(s => $"{s.Host}:{s.Port}"))}",
                 $"--healthz-bind-address={address}",
-                $"--metrics-bind-address={spec.NodeIp(n)}:{MetricsPort(spec)}",
-                $"--metrics-clients={spec.Network.ControlPlane}",
+                $"--metrics-bind-address={plan.NodeIp(n)}:{MetricsPort(plan)}",
+                $"--metrics-clients={plan.Network.ControlPlane}",
             ],
         };
     }
 
-    internal static int MetricsPort(ClusterSpec spec) => spec.IsDisabled(OptionalParts.Proxy) ? 10349 : 10249;
+    internal static int MetricsPort(ClusterPlan plan) => plan.Spec.IsDisabled(OptionalParts.Proxy) ? 10349 : 10249;
 }

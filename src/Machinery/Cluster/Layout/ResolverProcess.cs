@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -7,17 +8,17 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// 127.0.0.53. It follows changes of the machine's <c>/etc/resolv.conf</c>.</summary>
 internal static class ResolverProcess
 {
-    public static ProcessSpec Of(ClusterSpec spec, ClusterPaths paths) => new()
+    public static ProcessSpec Of(ClusterPlan plan, ClusterPaths paths) => new()
     {
         Name = "resolver",
         Kind = ProcessKind.Resolver,
         FileName = "dnsmasq",
-        Address = $"dns://{spec.Network.ControlPlane}:{WayOut.ResolverPort}",
+        Address = $"dns://{plan.Network.ControlPlane}:{WayOut.ResolverPort}",
         LogFile = paths.Log("resolver"),
         Arguments =
         [
             "--keep-in-foreground", "--conf-file=/dev/null", "--pid-file=", "--log-facility=-", "--no-hosts", "--cache-size=0",
-            "--dns-forward-max=1000", "--bind-interfaces", $"--listen-address={spec.Network.ControlPlane}",
+            "--dns-forward-max=1000", "--bind-interfaces", $"--listen-address={plan.Network.ControlPlane}",
             $"--port={WayOut.ResolverPort}",
         ],
     };

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -5,10 +6,10 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// <summary>A scheduler, with the flags of kube-scheduler.</summary>
 public static class SchedulerProcess
 {
-    public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
+    public static ProcessSpec Of(int n, ClusterPlan plan, ClusterPaths paths)
     {
         var name = $"scheduler-{n}";
-        var (host, port) = (spec.Addresses.Host(n), spec.Addresses.Port(ControlPlaneAddresses.SchedulerPort, n));
+        var (host, port) = (plan.Addresses.Host(n), plan.Addresses.Port(ControlPlaneAddresses.SchedulerPort, n));
         return new ProcessSpec
         {
             Name = name,

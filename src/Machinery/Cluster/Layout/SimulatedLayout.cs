@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -7,7 +8,7 @@ public static class SimulatedLayout
 {
     public const string Host = "host";
 
-    internal static IEnumerable<ProcessSpec> Processes(SimulationSpec simulation, ClusterSpec spec, ClusterPaths paths)
+    internal static IEnumerable<ProcessSpec> Processes(SimulationSpec simulation, ClusterPlan plan, ClusterPaths paths)
     {
         yield return new ProcessSpec
         {
@@ -27,8 +28,8 @@ public static class SimulatedLayout
                 .. simulation.Controllers.Count == 0 ? [] : (string[])["controller manager"],
             ],
         };
-        if (spec.ConsolePort == 0) yield break;
-        var console = ConsoleProcess.Of(spec, paths);
+        if (plan.Spec.ConsolePort == 0) yield break;
+        var console = ConsoleProcess.Of(plan, paths);
         yield return console with { Arguments = [.. console.Arguments, "--simulated=true"], IsUnprivileged = true };
     }
 }

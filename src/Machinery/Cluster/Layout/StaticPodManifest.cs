@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Addons;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;

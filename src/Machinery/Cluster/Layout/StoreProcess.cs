@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
@@ -5,23 +6,23 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// <summary>A member of the store, with the flags of etcd.</summary>
 public static class StoreProcess
 {
-    public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
+    public static ProcessSpec Of(int n, ClusterPlan plan, ClusterPaths paths)
     {
         var name = $"store-{n}";
-        var members = Enumerable.Range(1, spec.Stores)
-            .Select(m => new StoreMember($"store-{m}", paths.Store(m), spec.Addresses.Store(m), spec.Addresses.StorePeer(m))
+        var members = Enumerable.Range(1, plan.Spec.Stores)
+            .Select(m => new StoreMember($"store-{m}", paths.Store(m), plan.Addresses.Store(m), plan.Addresses.StorePeer(m))
             {
-                ListensOnLoopback = spec.Topology.AlsoListensOnLoopback(ProcessKind.Store),
+                ListensOnLoopback = plan.AlsoListensOnLoopback(ProcessKind.Store),
             })
             .ToList();
-        var founders = spec.StoresGrowingFrom ?? spec.Stores;
-        var metrics = spec.Addresses.StoreMetrics(n);
+        var founders = plan.Spec.StoresGrowingFrom ?? plan.Spec.Stores;
+        var metrics = plan.Addresses.StoreMetrics(n);
         return new ProcessSpec
         {
             Name = name,
             Kind = ProcessKind.Store,
             FileName = paths.Binary("mk-store"),
-            Address = spec.Addresses.Store(n),
+            Address = plan.Addresses.Store(n),
             HealthUrl = metrics + "/health",
             LogFile = paths.Log(name),
             Environment = DotnetSettings.Store,
@@ -29,7 +30,7 @@ public static class StoreProcess
             [
                 .. members[n - 1].Flags(StoreMember.InitialCluster(members.Take(Math.Max(n, founders)))),
                 $"--initial-cluster-state={(n <= founders ? "new" : "existing")}",
-                $"--initial-cluster-token={spec.StoreToken ?? "mk"}",
+                $"--initial-cluster-token={plan.Spec.StoreToken ?? "mk"}",
                 // Slower than the defaults of etcd: ten heartbeats a second are the largest cost of an idle cluster.
                 "--heartbeat-interval=250",
                 "--election-timeout=1500",

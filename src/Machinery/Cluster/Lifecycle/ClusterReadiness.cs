@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
@@ -108,7 +109,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
         (int)(await client.Raw.SendAsync(HttpMethod.Get, "/readyz", null, null, null,
             cancellationToken).ConfigureAwait(false)).Status == 200 ? "ready" : null;
 
-    private IEnumerable<string> NodeNames => cluster.Spec.NodeNumbers.Select(ClusterNetwork.NodeName);
+    private IEnumerable<string> NodeNames => cluster.Plan.NodeNumbers.Select(ClusterNetwork.NodeName);
 
     /// <summary>Updates the bridge's filter and the routes for the registered nodes, and returns these nodes. They need not be Ready,
     /// because one node could then keep the others unprotected.</summary>
@@ -142,7 +143,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
     {
         var maps = await client.Metadata(BuiltInResources.Of<ConfigMap>()).ListAsync("kube-system", null, cancellationToken)
             .ConfigureAwait(false);
-        var nodes = cluster.Spec.NodeNumbers.Where(n => maps.Items.All(m => m.Name != $"locked-out-{ClusterNetwork.NodeName(n)}")).ToList();
+        var nodes = cluster.Plan.NodeNumbers.Where(n => maps.Items.All(m => m.Name != $"locked-out-{ClusterNetwork.NodeName(n)}")).ToList();
         RequireProcesses(p => nodes.Contains(p.Node));
         _awaitedNodes = nodes.FindAll(n => !isFinished(n));
         return _awaitedNodes.Count == 0 ? nodes : null;

@@ -1,4 +1,7 @@
+using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;

@@ -1,5 +1,7 @@
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Tls;
@@ -15,16 +17,16 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
 
     public async Task WriteAsync(CancellationToken cancellationToken)
     {
-        await ReplaceAsync(LoadBalancerProcess.ConfigFile(_paths), _spec.Plan.BalancerConfig(_paths),
+        await ReplaceAsync(LoadBalancerProcess.ConfigFile(_paths), cluster.Plan.BalancerConfig(_paths),
             p => p.Spec.Kind == ProcessKind.LoadBalancer, cancellationToken).ConfigureAwait(false);
-        Update(_paths.EtcdctlEnvironment, EtcdctlEnvironment.Text(_spec, _paths));
+        Update(_paths.EtcdctlEnvironment, EtcdctlEnvironment.Text(cluster.Plan, _paths));
         await WriteCloudAsync(cancellationToken).ConfigureAwait(false);
         if (_spec.HasResolver)
-            RegularFiles.Replace(ResolverProcess.PodConfigFile(_paths), NameServers.Read().With(_spec.Network.ControlPlane));
+            RegularFiles.Replace(ResolverProcess.PodConfigFile(_paths), NameServers.Read().With(cluster.Plan.Network.ControlPlane));
         var machine = cluster.Nodes.PrepareRuntime();
         string[] handlers = [.. machine.Shims.Select(s => s.Name), .. machine.Nvidia.Describe()];
         if (handlers.Length > 0) progress.Line("✓", "runtimes", $"further handlers: {string.Join(", ", handlers)}");
-        foreach (var n in _spec.NodeNumbers)
+        foreach (var n in cluster.Plan.NodeNumbers)
             await cluster.Nodes.ConfigureAsync(n, mtu => WriteNodeAsync(n, machine, mtu, cancellationToken), progress)
                 .ConfigureAwait(false);
     }
@@ -32,7 +34,7 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress
     /// <summary>A cloud controller manager follows the instances in its file, but reads the load balancers' settings only once.</summary>
     private async Task WriteCloudAsync(CancellationToken cancellationToken)
     {
-        var text = CloudControllerManagerProcess.Config(_spec);
+        var text = cluster.Plan.CloudConfig;
         if (SettingsOf(RegularFiles.ReadEnd(_paths.CloudConfig)) != SettingsOf(text))
         {
             foreach (var manager in cluster.Processes.Where(p => p is { Spec.Kind: ProcessKind.CloudControllerManager, IsRunning: true }))

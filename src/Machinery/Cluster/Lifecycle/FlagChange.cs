@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
@@ -63,8 +64,7 @@ public sealed class FlagChange(LocalCluster wanted, ClusterSpec? saved, Progress
         if (saved is null) return "Repeat the command with the ones that you want.";
         try
         {
-            await start(new LocalCluster(_previous, wanted.Paths, wanted.Time) { Timeout = wanted.Timeout, User = wanted.User })
-                .ConfigureAwait(false);
+            await start(wanted.With(_previous)).ConfigureAwait(false);
             return "The cluster runs with the previous ones.";
         }
         catch (ClusterException e)

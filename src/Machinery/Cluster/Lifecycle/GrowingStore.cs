@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Addons;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
@@ -36,7 +37,7 @@ public sealed class GrowingStore(LocalCluster cluster, Progress progress, TimePr
             && Path.Combine(cluster.Paths.Store(n), "member", "wal") is var log
             && !(Directory.Exists(log) && Directory.EnumerateFiles(log, "*.wal").Any()));
 
-    private string MembersFlag => $"--etcd-servers={cluster.Spec.Addresses.Stores}";
+    private string MembersFlag => $"--etcd-servers={cluster.Plan.Addresses.Stores}";
 
     private bool KnowsAllMembers(ClusterProcess server) => server.ReadArguments()?.Contains(MembersFlag) == true;
 

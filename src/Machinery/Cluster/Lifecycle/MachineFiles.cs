@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Cluster.Joining;
-using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
@@ -41,7 +41,7 @@ internal sealed class MachineFiles(LocalCluster cluster, Progress progress, Time
 
     private async Task WriteCertificatesAsync(CancellationToken cancellationToken)
     {
-        var certificates = new MachineCertificates(cluster.Spec, _paths, time);
+        var certificates = new MachineCertificates(cluster);
         if (!_machine.IsControlPlane) await certificates.RepairWorkerAsync(cancellationToken).ConfigureAwait(false);
         else if (await certificates.EnsureAsync(cancellationToken).ConfigureAwait(false) is > 0 and var issued)
             progress.Line("✓", "certificates", $"{issued} created");

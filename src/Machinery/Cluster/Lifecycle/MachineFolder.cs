@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Tls;

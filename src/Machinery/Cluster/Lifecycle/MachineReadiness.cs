@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 

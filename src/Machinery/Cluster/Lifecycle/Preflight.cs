@@ -1,6 +1,10 @@
+using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Packages;
+using MiniKube.Machinery.Cluster.Planning;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
@@ -9,12 +13,12 @@ namespace MiniKube.Machinery.Cluster.Lifecycle;
 internal static class Preflight
 {
     /// <summary>Replaces the networks of a new cluster that the user has not chosen with free ones.</summary>
-    public static async Task<ClusterSpec> ChooseNetworksAsync(ClusterSpec spec, IReadOnlyCollection<string>? givenNetworks,
+    public static async Task<ClusterSpec> ChooseNetworksAsync(ClusterPlan plan, IReadOnlyCollection<string>? givenNetworks,
         CancellationToken cancellationToken)
     {
-        if (givenNetworks is null) return spec;
+        if (givenNetworks is null) return plan.Spec;
         var routed = await NetworksInUse.RoutedAsync(cancellationToken).ConfigureAwait(false);
-        return ClusterRanges.Choose(spec, givenNetworks, routed.Concat(NetworksInUse.Reserved()).Select(u => u.Network));
+        return ClusterRanges.Choose(plan, givenNetworks, routed.Concat(NetworksInUse.Reserved()).Select(u => u.Network));
     }
 
     /// <summary>Changes nothing. Without root, the firewall is not checked.</summary>

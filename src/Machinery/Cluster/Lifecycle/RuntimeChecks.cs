@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Layout;
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;

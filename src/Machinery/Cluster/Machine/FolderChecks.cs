@@ -1,5 +1,7 @@
 using System.Text;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Machine;
 
@@ -18,7 +20,7 @@ internal static class FolderChecks
     private static readonly string[] Unsuitable =
         ["overlay", "nfs", "nfs4", "cifs", "smb3", "9p", "vboxsf", "drvfs", "vfat", "exfat", "ntfs", "ntfs3", "fuseblk", "ecryptfs"];
 
-    public static async Task<IEnumerable<MachineProblem>> FindAsync(ClusterSpec spec, ClusterPaths paths,
+    public static async Task<IEnumerable<MachineProblem>> FindAsync(ClusterPlan plan, ClusterPaths paths,
         CancellationToken cancellationToken)
     {
         var existing = paths.Root;
@@ -28,11 +30,11 @@ internal static class FolderChecks
         if (!Directory.Exists(existing)) return [new(true, $"{existing} is not a folder", "The cluster needs a state folder.", Elsewhere)];
         var mounts = await Tool.RunAsync("findmnt", ["--noheadings", "--raw", "--output", "FSTYPE,OPTIONS", "--target", existing],
             cancellationToken: cancellationToken).ConfigureAwait(false);
-        return Of(spec, paths, mounts.Output.Trim().Split('\n')[^1], new DriveInfo(existing).AvailableFreeSpace);
+        return Of(plan, paths, mounts.Output.Trim().Split('\n')[^1], new DriveInfo(existing).AvailableFreeSpace);
     }
 
     /// <param name="mount">The type of the file system, a space, and its options.</param>
-    internal static IEnumerable<MachineProblem> Of(ClusterSpec spec, ClusterPaths paths, string mount, long freeBytes)
+    internal static IEnumerable<MachineProblem> Of(ClusterPlan plan, ClusterPaths paths, string mount, long freeBytes)
     {
         var (folder, words) = (paths.Root, mount.Split(' ', ','));
         if (Unsuitable.Contains(words[0]))
@@ -40,7 +42,7 @@ internal static class FolderChecks
                 Elsewhere);
         foreach (var option in words.Intersect(["noexec", "ro"]))
             yield return new(true, $"{folder} is mounted with the option {option}", "Nodes keep and run their programs there.", Elsewhere);
-        if (spec.NodeNumbers.Max(n => Encoding.UTF8.GetByteCount(paths.ContainerdSocket(n))) - MaxSocketPath is > 0 and var excess)
+        if (plan.NodeNumbers.Max(n => Encoding.UTF8.GetByteCount(paths.ContainerdSocket(n))) - MaxSocketPath is > 0 and var excess)
             yield return new(true, $"the path {folder} is {excess} bytes too long", "The sockets of the nodes are in it.", Elsewhere);
         if (freeBytes < MinFreeBytes)
             yield return new(false, $"the disk of {folder} has only {freeBytes >> 20} MiB free", "Below 1 GiB, nodes evict their pods.",

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Machine;
 

@@ -1,3 +1,6 @@
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Status;
+
 namespace MiniKube.Machinery.Cluster.Machine;
 
 /// <summary>The machine that a cluster without containers runs on: what <c>mk up</c> adapts to, mends and checks before it starts anything.
@@ -11,20 +14,6 @@ public static class LocalMachine
     public static string SearchPath(string? path) =>
         string.Join(':',
             (path ?? "/usr/bin:/bin").Split(':').Prepend(MachineIptables.Folder).Union(["/usr/local/sbin", "/usr/sbin", "/sbin"]));
-
-    /// <summary>Adapts a spec to the machine's name servers, and that of a new cluster also to its networks.</summary>
-    /// <param name="givenNetworks">The flags of the networks that the user has chosen; null for a cluster that exists.</param>
-    /// <exception cref="ClusterException">A given network is not valid, or no other is free.</exception>
-    public static Task<ClusterSpec> AdaptAsync(ClusterSpec spec, IReadOnlyCollection<string>? givenNetworks,
-        CancellationToken cancellationToken) => spec.Kind.Lifecycle.AdaptAsync(spec, givenNetworks, cancellationToken);
-
-    /// <summary>Changes nothing. Without root, the firewall is not checked.</summary>
-    public static Task<IReadOnlyList<MachineProblem>> InspectAsync(LocalCluster cluster, CancellationToken cancellationToken) =>
-        cluster.Kind.Lifecycle.InspectAsync(cluster, cancellationToken);
-
-    /// <summary>What <see cref="MachineIdentity"/> says, for any kind of cluster.</summary>
-    public static Task<Standing> IdentifyAsync(ClusterSpec spec, ClusterPaths paths, CancellationToken cancellationToken) =>
-        spec.Kind.Lifecycle.IdentifyAsync(spec, paths, cancellationToken);
 
     internal static async Task PrepareKernelAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken)
     {

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Tls;
 

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Files;
 

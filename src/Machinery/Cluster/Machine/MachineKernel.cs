@@ -1,4 +1,6 @@
+using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 

@@ -1,8 +1,11 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Machine;
 
@@ -11,15 +14,15 @@ internal static class NetworkChecks
 {
     /// <summary>The kernel prefers the smaller of two networks. So a larger one of the machine only loses some addresses, and a smaller one
     /// takes some from the cluster. A cluster that exists is not refused for that, unless its nodes could not reach the API.</summary>
-    public static IEnumerable<MachineProblem> Overlaps(ClusterSpec spec, IReadOnlyList<UsedNetwork> used, bool isNew)
+    public static IEnumerable<MachineProblem> Overlaps(ClusterPlan plan, IReadOnlyList<UsedNetwork> used, bool isNew)
     {
-        foreach (var range in ClusterRanges.Of(spec))
+        foreach (var range in plan.Ranges)
         {
-            var own = IPNetwork.Parse(range.Get(spec));
+            var own = IPNetwork.Parse(range.Get(plan.Spec));
             var overlaps = used.Where(u => ClusterRanges.Overlap(u.Network, own)).OrderBy(u => u.Network.PrefixLength).ToList();
             if ((overlaps.Find(u => u.Network.PrefixLength >= own.PrefixLength) ?? overlaps.LastOrDefault()) is not { } other) continue;
             var isHidden = other.Network.PrefixLength >= own.PrefixLength;
-            yield return new(isHidden && (isNew || range.Get(spec) == spec.NodeCidr),
+            yield return new(isHidden && (isNew || range.Get(plan.Spec) == plan.Spec.NodeCidr),
                 $"the network of {range.Of}, {own}, overlaps {other.Network} of {other.User}",
                 isHidden ? $"The machine cannot tell the addresses of {range.Of} from those of the other network."
                     : $"Hosts of the other network with addresses in {own} cannot be reached.",
@@ -38,13 +41,13 @@ internal static class NetworkChecks
     }
 
     /// <param name="processes">Those that have not been started, so that their ports must be free.</param>
-    internal static IEnumerable<MachineProblem> Ports(ClusterSpec spec, IEnumerable<ProcessSpec> processes, IPEndPoint[] listeners,
+    internal static IEnumerable<MachineProblem> Ports(ClusterPlan plan, IEnumerable<ProcessSpec> processes, IPEndPoint[] listeners,
         bool isJoin = false) =>
         from process in processes
-        from own in Endpoints(spec, process).Where(own => listeners.Any(l => Blocks(l, own))).DistinctBy(own => own.Port)
+        from own in Endpoints(plan, process).Where(own => listeners.Any(l => Blocks(l, own))).DistinctBy(own => own.Port)
         select process.Kind == ProcessKind.Console
             ? new MachineProblem(false, $"port {own.Port} is in use", "The console cannot start.",
-                isJoin ? "repeat `mk join` with --console-port PORT" : $"{spec.Kind.SettingsCommand} --console-port PORT")
+                isJoin ? "repeat `mk join` with --console-port PORT" : $"{plan.Spec.Kind.SettingsCommand} --console-port PORT")
             : new MachineProblem(true, $"port {own.Port} is in use", $"{process.Name} needs it.",
                 $"stop the program that listens there; `ss -ltnp sport = :{own.Port}` names it");
 
@@ -56,17 +59,17 @@ internal static class NetworkChecks
     }
 
     /// <summary>Null if one of the first nodes reaches the API's ports. The others may be cut off.</summary>
-    public static async Task<MachineProblem?> FirewallAsync(ClusterSpec spec, CancellationToken cancellationToken)
+    public static async Task<MachineProblem?> FirewallAsync(ClusterPlan plan, CancellationToken cancellationToken)
     {
         string? failure = null;
-        foreach (var node in spec.NodeNumbers.Take(2))
+        foreach (var node in plan.NodeNumbers.Take(2))
         {
-            failure = await ApiPathProbe.FindFailureAsync(spec, node, cancellationToken).ConfigureAwait(false);
+            failure = await ApiPathProbe.FindFailureAsync(plan, node, cancellationToken).ConfigureAwait(false);
             if (failure is null) return null;
         }
 
         var ports = $"{ClusterNetwork.LoadBalancerPort} to {ClusterNetwork.ApiServerPort(ClusterSpec.MaxReplicas)}";
-        return new(true, $"nodes cannot connect to {spec.Network.ControlPlane} ({failure})",
+        return new(true, $"nodes cannot connect to {plan.Network.ControlPlane} ({failure})",
             "A firewall of this machine keeps them from the API.",
             $"let it accept TCP ports {ports} on the device {BridgeNetwork.MachineDevice}, and forward from that device; then: mk up");
     }
@@ -74,10 +77,10 @@ internal static class NetworkChecks
     private static bool Blocks(IPEndPoint listener, IPEndPoint own) =>
         listener.Port == own.Port && ((IPAddress[])[own.Address, IPAddress.Any, IPAddress.IPv6Any]).Contains(listener.Address);
 
-    private static IEnumerable<IPEndPoint> Endpoints(ClusterSpec spec, ProcessSpec process)
+    private static IEnumerable<IPEndPoint> Endpoints(ClusterPlan plan, ProcessSpec process)
     {
-        var peers = Enumerable.Range(1, spec.Stores).Where(n => spec.Addresses.Store(n) == process.Address)
-            .Select(spec.Addresses.StorePeer);
+        var peers = Enumerable.Range(1, plan.Spec.Stores).Where(n => plan.Addresses.Store(n) == process.Address)
+            .Select(plan.Addresses.StorePeer);
         string?[] urls = [process.Address, process.HealthUrl, .. peers];
         foreach (var url in urls)
         {
@@ -85,7 +88,7 @@ internal static class NetworkChecks
                 yield return new(address, uri.Port);
         }
 
-        if (process.Kind == ProcessKind.LoadBalancer && spec.Topology.AlsoListensOnLoopback(process.Kind))
+        if (process.Kind == ProcessKind.LoadBalancer && plan.AlsoListensOnLoopback(process.Kind))
             yield return new(IPAddress.Loopback, ClusterNetwork.LoadBalancerPort);
     }
 }

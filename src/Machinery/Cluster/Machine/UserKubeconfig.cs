@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Formats.Yaml;
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Numerics;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Machinery.Cluster.Network;
 

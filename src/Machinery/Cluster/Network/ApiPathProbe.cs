@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Machinery.Cluster.Network;
 
@@ -11,9 +12,9 @@ internal static class ApiPathProbe
 
     /// <summary>Listens on the last port of the API servers unless one of them does, and connects to it from the node.</summary>
     /// <returns>Null if the connection succeeds, else why not.</returns>
-    public static async Task<string?> FindFailureAsync(ClusterSpec spec, int node, CancellationToken cancellationToken)
+    public static async Task<string?> FindFailureAsync(ClusterPlan plan, int node, CancellationToken cancellationToken)
     {
-        var target = new IPEndPoint(IPAddress.Parse(spec.Network.ControlPlane), ClusterNetwork.ApiServerPort(ClusterSpec.MaxReplicas));
+        var target = new IPEndPoint(IPAddress.Parse(plan.Network.ControlPlane), ClusterNetwork.ApiServerPort(ClusterSpec.MaxReplicas));
         using var listener = new TcpListener(target);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try

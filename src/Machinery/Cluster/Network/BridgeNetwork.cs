@@ -1,5 +1,6 @@
 using System.Net.NetworkInformation;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting;
 
@@ -21,24 +22,24 @@ internal static class BridgeNetwork
     public static string NodePort(int node) => $"mkv-{node}";
 
     /// <summary>Creates or repairs what is missing. Returns how many namespaces were created.</summary>
-    public static async Task<int> EnsureAsync(ClusterSpec spec, Progress progress, CancellationToken cancellationToken)
+    public static async Task<int> EnsureAsync(ClusterPlan plan, Progress progress, CancellationToken cancellationToken)
     {
         var before = Namespaces();
         (await RunAsync(BridgeScripts.Switch, cancellationToken).ConfigureAwait(false)).Require();
         // This is repeated when the nodes have pod networks, and a failure is reported then.
-        if (!before.Contains(BridgeNamespace)) await FilterSourcesAsync(spec, [], cancellationToken).ConfigureAwait(false);
-        (await RunAsync(BridgeScripts.Machine(spec), cancellationToken).ConfigureAwait(false)).Require();
-        foreach (var n in spec.NodeNumbers)
+        if (!before.Contains(BridgeNamespace)) await FilterSourcesAsync(plan, [], cancellationToken).ConfigureAwait(false);
+        (await RunAsync(BridgeScripts.Machine(plan), cancellationToken).ConfigureAwait(false)).Require();
+        foreach (var n in plan.NodeNumbers)
         {
-            var result = await RunAsync(BridgeScripts.Node(spec, n), cancellationToken).ConfigureAwait(false);
+            var result = await RunAsync(BridgeScripts.Node(plan, n), cancellationToken).ConfigureAwait(false);
             if (!before.Contains(ClusterNetwork.NodeNamespace(n))) result.Require();
             // A stolen node can make its repair fail, which must not affect the rest of the cluster.
             if (result.ExitCode != 0)
                 progress.Line("!", "network", $"{ClusterNetwork.NodeName(n)} was not repaired: {result.Error.Split('\n')[0]}");
         }
 
-        foreach (var n in spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode))
-            await EnsureFirewallAsync(spec, n, cancellationToken).ConfigureAwait(false);
+        foreach (var n in plan.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode))
+            await EnsureFirewallAsync(plan, n, cancellationToken).ConfigureAwait(false);
         return Namespaces().Count - before.Count;
     }
 
@@ -65,18 +66,18 @@ internal static class BridgeNetwork
             .Select(f => Path.GetFileName(f)!)
             .Where(n => n == BridgeNamespace || n.StartsWith("mk-node-", StringComparison.Ordinal))];
 
-    public static async Task RouteAsync(ClusterSpec spec, IReadOnlyCollection<Node> nodes, CancellationToken cancellationToken)
+    public static async Task RouteAsync(ClusterPlan plan, IReadOnlyCollection<Node> nodes, CancellationToken cancellationToken)
     {
-        foreach (var route in BridgeScripts.Routes(spec, nodes))
+        foreach (var route in BridgeScripts.Routes(plan, nodes))
             await IpAsync($"route replace {route}", cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Keeps nodes from sending with the addresses of others.</summary>
     /// <returns>Null, or why it failed: the kernel may lack nftables for bridges.</returns>
-    public static async Task<string?> FilterSourcesAsync(ClusterSpec spec, IReadOnlyCollection<Node> nodes,
+    public static async Task<string?> FilterSourcesAsync(ClusterPlan plan, IReadOnlyCollection<Node> nodes,
         CancellationToken cancellationToken)
     {
-        var result = await RunAsync(BridgeScripts.SourceFilter(spec, nodes), cancellationToken).ConfigureAwait(false);
+        var result = await RunAsync(BridgeScripts.SourceFilter(plan, nodes), cancellationToken).ConfigureAwait(false);
         return result.ExitCode == 0 ? null : result.Error.Split('\n')[0];
     }
 
@@ -87,9 +88,9 @@ internal static class BridgeNetwork
     private static bool Exists(string ns) => File.Exists("/run/netns/" + ns);
 
     /// <summary>Adds the rules that a control-plane node does not have yet.</summary>
-    private static async Task EnsureFirewallAsync(ClusterSpec spec, int n, CancellationToken cancellationToken)
+    private static async Task EnsureFirewallAsync(ClusterPlan plan, int n, CancellationToken cancellationToken)
     {
-        foreach (var rule in Firewall(spec))
+        foreach (var rule in Firewall(plan))
         {
             if (await IptablesAsync($"-C {rule}").ConfigureAwait(false) is not { ExitCode: 0 })
                 (await IptablesAsync($"-A {rule}").ConfigureAwait(false)).Require();
@@ -101,12 +102,12 @@ internal static class BridgeNetwork
 
     /// <summary>The rules of a control-plane node. The metrics need no credentials, so only the node itself and this machine may ask for
     /// them. The store limits neither connections nor handshakes, so only this machine and the control-plane nodes may reach it.</summary>
-    private static string[] Firewall(ClusterSpec spec)
+    private static string[] Firewall(ClusterPlan plan)
     {
-        var (machine, open) = (spec.Network.ControlPlane, string.Join(',', ControlPlaneAddresses.OpenPorts));
+        var (machine, open) = (plan.Network.ControlPlane, string.Join(',', ControlPlaneAddresses.OpenPorts));
         // The range includes the control-plane nodes that can be added later.
         var (first, last) = (ClusterNetwork.ControlPlaneNode(1), ClusterNetwork.ControlPlaneNode(ClusterSpec.MaxReplicas));
-        var range = $"{spec.Network.NodeIp(first)}-{spec.Network.NodeIp(last)}";
+        var range = $"{plan.Network.NodeIp(first)}-{plan.Network.NodeIp(last)}";
         var store = $"-p tcp -m multiport --dports {ControlPlaneAddresses.StoreClientPort},{ControlPlaneAddresses.StorePeerPort}";
         return
         [

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Cluster.Planning;
+
 namespace MiniKube.Machinery.Cluster.Network;
 
 /// <summary>Who connects to a port of a machine.</summary>

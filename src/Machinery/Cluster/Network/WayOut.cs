@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Network;
@@ -11,26 +12,26 @@ internal static class WayOut
     public static string Script { get; } = FirewallScripts.Read("way-out.sh");
 
     /// <summary>Creates or repairs it. Call it when the <see cref="BridgeNetwork"/> exists.</summary>
-    public static Task OpenAsync(ClusterSpec spec, CancellationToken cancellationToken) => RunAsync("open", spec, cancellationToken);
+    public static Task OpenAsync(ClusterPlan plan, CancellationToken cancellationToken) => RunAsync("open", plan, cancellationToken);
 
     /// <summary>Restores the machine's rules and forwarding settings.</summary>
-    public static Task CloseAsync(ClusterSpec spec, CancellationToken cancellationToken) => RunAsync("close", spec, cancellationToken);
+    public static Task CloseAsync(ClusterPlan plan, CancellationToken cancellationToken) => RunAsync("close", plan, cancellationToken);
 
     /// <summary>Why it does not work; empty if it does.</summary>
-    public static async Task<string> FindDamageAsync(ClusterSpec spec, CancellationToken cancellationToken) =>
-        (await RunAsync("check", spec, cancellationToken).ConfigureAwait(false)).Trim();
+    public static async Task<string> FindDamageAsync(ClusterPlan plan, CancellationToken cancellationToken) =>
+        (await RunAsync("check", plan, cancellationToken).ConfigureAwait(false)).Trim();
 
     /// <summary>The variables that the script needs.</summary>
-    public static (string Name, string Value)[] Variables(ClusterSpec spec) =>
+    public static (string Name, string Value)[] Variables(ClusterPlan plan) =>
     [
-        ("device", BridgeNetwork.MachineDevice), ("network", spec.NodeCidr), ("address", spec.Network.ControlPlane),
+        ("device", BridgeNetwork.MachineDevice), ("network", plan.Spec.NodeCidr), ("address", plan.Network.ControlPlane),
         ("api_ports", $"{ClusterNetwork.LoadBalancerPort}:{ClusterNetwork.ApiServerPort(ClusterSpec.MaxReplicas)}"),
-        ("resolver_port", spec.HasResolver ? $"{ResolverPort}" : ""),
+        ("resolver_port", plan.Spec.HasResolver ? $"{ResolverPort}" : ""),
     ];
 
-    private static async Task<string> RunAsync(string action, ClusterSpec spec, CancellationToken cancellationToken)
+    private static async Task<string> RunAsync(string action, ClusterPlan plan, CancellationToken cancellationToken)
     {
-        var result = await Tool.RunAsync("sh", ["-c", Script, "way-out", action], null, Variables(spec), cancellationToken)
+        var result = await Tool.RunAsync("sh", ["-c", Script, "way-out", action], null, Variables(plan), cancellationToken)
             .ConfigureAwait(false);
         return (result with { Command = $"way-out.sh {action}" }).Require();
     }

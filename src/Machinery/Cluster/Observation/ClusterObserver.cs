@@ -1,6 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Machinery.Cluster.Observation;
@@ -53,7 +56,7 @@ public sealed class ClusterObserver(LocalCluster cluster, TimeProvider time)
         while (true)
         {
             var faults = cluster.Faults.Read();
-            var own = observers.Select(o => o.Read(faults) with { Machine = cluster.Spec.Topology.MachineName }).ToList();
+            var own = observers.Select(o => o.Read(faults) with { Machine = cluster.Plan.MachineName }).ToList();
             var open = connections.Read(own);
             var now = time.GetUtcNow();
             var view = new ClusterView(now, own, open, [], []);

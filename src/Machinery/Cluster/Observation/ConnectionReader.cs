@@ -1,4 +1,6 @@
 using System.Globalization;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 

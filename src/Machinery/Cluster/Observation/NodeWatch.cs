@@ -1,5 +1,7 @@
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation;
 

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 

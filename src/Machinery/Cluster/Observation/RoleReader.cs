@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Coordination;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Observation;

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -36,7 +37,7 @@ internal sealed class StatusReader(LocalCluster cluster, TimeProvider time) : ID
                 CpuPercent = CpuPercent(before[i], now, span),
                 ProportionalBytes = now?.ReadProportionalBytes(),
                 Numbers = reported.Numbers,
-                Machine = cluster.Spec.Topology.MachineName,
+                Machine = cluster.Plan.MachineName,
             };
         })];
     }
@@ -97,7 +98,7 @@ internal sealed class StatusReader(LocalCluster cluster, TimeProvider time) : ID
 
     /// <summary>Whether this program cannot reach the process either, because it is on a node that is cut off, or because this
     /// program may be the agent of its machine.</summary>
-    private bool IsCutOff(ProcessSpec process) => cluster.Spec.Topology.NodeOf(process) > 0 && _faults.Any(f =>
+    private bool IsCutOff(ProcessSpec process) => cluster.Plan.NodeOf(process) > 0 && _faults.Any(f =>
         f is { Kind: FaultKind.Cut, From: null, IsMachine: false }
         && (f.Target == process.Name || f.Target == ClusterNetwork.NodeName(process.RunsOn)));
 

@@ -1,5 +1,5 @@
-using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Packages;

@@ -1,4 +1,7 @@
+using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Planning;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Packages;
@@ -26,10 +29,10 @@ internal static class DebianPackages
     /// <summary>The first folder with all CNI plugins that nodes use; null if there is none.</summary>
     public static string? CniFolder(Func<string, bool> exists) => Array.Find(CniFolders, f => CniPlugins.All(p => exists($"{f}/{p}")));
 
-    public static IReadOnlyList<NeededProgram> Missing(ClusterSpec spec) =>
-        Missing(spec, Environment.GetEnvironmentVariable("PATH") ?? "", Exists, KernelChecks.OfMachine.HasAppArmor);
+    public static IReadOnlyList<NeededProgram> Missing(ClusterPlan plan) =>
+        Missing(plan, Environment.GetEnvironmentVariable("PATH") ?? "", Exists, KernelChecks.OfMachine.HasAppArmor);
 
-    public static IReadOnlyList<NeededProgram> Missing(ClusterSpec spec, string path, Func<string, bool> exists, bool hasAppArmor = false)
+    public static IReadOnlyList<NeededProgram> Missing(ClusterPlan plan, string path, Func<string, bool> exists, bool hasAppArmor = false)
     {
         using var list = new StreamReader(typeof(DebianPackages).Assembly.GetManifestResourceStream("packages.txt")!);
         return
@@ -38,7 +41,7 @@ internal static class DebianPackages
                where line.StartsWith('/')
                let words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
                let file = words[0].Replace(CniFolders[0], CniFolder(exists) ?? CniFolders[0], StringComparison.Ordinal)
-               let program = Needed(new NeededProgram(file, words[1]), words[2], spec, hasAppArmor)
+               let program = Needed(new NeededProgram(file, words[1]), words[2], plan, hasAppArmor)
                where program is not null && !IsInstalled(file, path, exists)
                select program,
         ];
@@ -53,13 +56,13 @@ internal static class DebianPackages
         && RegularFiles.ReadEnd(file)?.StartsWith(WrapperHeader, StringComparison.Ordinal) == true;
 
     /// <summary>Null if the cluster has no use for the program.</summary>
-    private static NeededProgram? Needed(NeededProgram program, string condition, ClusterSpec spec, bool hasAppArmor) => condition switch
+    private static NeededProgram? Needed(NeededProgram program, string condition, ClusterPlan plan, bool hasAppArmor) => condition switch
     {
-        _ when spec.ExternalRuntime is not null && program.Package is "containerd" or "crun" or "runc" => null,
+        _ when plan.Spec.ExternalRuntime is not null && program.Package is "containerd" or "crun" or "runc" => null,
         "always" => program,
-        "resolver" => spec.HasResolver ? program : null,
-        "systemd" => spec.Plan.PackageConditions.Contains(condition) ? program : null,
-        "kubeadm" => program with { IsRequired = spec.Plan.PackageConditions.Contains(condition) },
+        "resolver" => plan.Spec.HasResolver ? program : null,
+        "systemd" => plan.PackageConditions.Contains(condition) ? program : null,
+        "kubeadm" => program with { IsRequired = plan.PackageConditions.Contains(condition) },
         "apparmor" => hasAppArmor ? program with { IsRequired = false } : null,
         "optional" => program with { IsRequired = false },
         "tests" => null,

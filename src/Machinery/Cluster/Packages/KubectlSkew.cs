@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Packages;
 

@@ -1,6 +1,8 @@
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Protections;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Packages;

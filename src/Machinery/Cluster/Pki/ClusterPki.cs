@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Tls;

@@ -20,8 +20,8 @@ public static class NodeMounts
     private static readonly string Remove = ShellScripts.Inline("remove-node-mounts.sh");
 
     /// <summary>Creates the namespaces that are missing.</summary>
-    public static Task EnsureAsync(ClusterSpec spec, ClusterPaths paths, CancellationToken cancellationToken) =>
-        RunAsync(Create, [Folder, paths.Root, .. spec.NodeNumbers.Select(ClusterNetwork.NodeNamespace)], cancellationToken);
+    public static Task EnsureAsync(IEnumerable<int> nodes, ClusterPaths paths, CancellationToken cancellationToken) =>
+        RunAsync(Create, [Folder, paths.Root, .. nodes.Select(ClusterNetwork.NodeNamespace)], cancellationToken);
 
     /// <summary>Removes all of them. The kernel removes the mounts of a node when its last process has ended.</summary>
     public static Task RemoveAsync(CancellationToken cancellationToken) => RunAsync(Remove, [Folder], cancellationToken);

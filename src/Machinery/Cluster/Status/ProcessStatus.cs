@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Status;

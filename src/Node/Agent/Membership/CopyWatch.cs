@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Node.Agent.Logging;
 
 namespace MiniKube.Node.Agent.Membership;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
-using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Node.Agent.Logging;
 
 namespace MiniKube.Node.Agent.Membership;

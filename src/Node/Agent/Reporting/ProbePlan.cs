@@ -4,7 +4,9 @@ using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Node.Agent.Reporting;
 

@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Machinery.Portability;
@@ -80,7 +81,7 @@ internal sealed class ReportServer : IDisposable
             await using var tls = new SslStream(new NetworkStream(socket));
             var cluster = LocalCluster.Open(_paths, _time);
             var channel = new AgentChannel(tls);
-            var groups = await AuthenticateAsync(tls, cluster.Spec.NodeName(1), cancellationToken);
+            var groups = await AuthenticateAsync(tls, cluster.Plan.NodeName(1), cancellationToken);
             var isAdministrator = groups.Any(Administrators.Contains);
             if (isAdministrator || groups.Contains("system:nodes"))
                 await new ReportSession(channel, cluster, _probe, isAdministrator, _time).RunAsync(cancellationToken);

@@ -1,9 +1,11 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Checkups;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Observation.Trials;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Node.Agent.Reporting;
 
@@ -62,7 +64,7 @@ internal sealed class ReportSession(AgentChannel channel, LocalCluster cluster, 
                 return new AgentReply(Greeting: new(cluster.Spec.Machine!.Name, cluster.Spec.Machine.Version, time.GetUtcNow()));
             case AgentRequest.Status:
                 var sample = TimeSpan.FromSeconds(Math.Clamp(request.SampleSeconds, 0, MaxSampleSeconds));
-                return new AgentReply(Processes: [.. (await cluster.ReadStatusAsync(sample, cancellationToken)).Select(ProcessReport.Of)])
+                return new AgentReply(Processes: [.. (await cluster.Monitor.ReadStatusAsync(sample, cancellationToken)).Select(ProcessReport.Of)])
                 {
                     IsJoining = MachineFolder.IsJoining(cluster.Paths),
                     Volumes = isAdministrator ? new VolumeFolders(cluster.Paths.Volumes).Read(cluster.Spec.Machine!.Name) : null,

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Testing.Host.Credentials;

@@ -1,9 +1,10 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Kinds.Machine;
-using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Processes.Disks;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cluster.Tests.Faults;
 

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Protections;
 using MiniKube.Machinery.Hosting.Tls;

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Cluster.Tests.Joining;
 

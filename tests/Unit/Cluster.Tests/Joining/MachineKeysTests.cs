@@ -1,7 +1,9 @@
 using System.Security.Cryptography.X509Certificates;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Cluster.Tests.Joining;
 

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
 
 namespace MiniKube.Cluster.Tests.Joining;

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Status;
 using ApiNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Cluster.Tests.Joining;

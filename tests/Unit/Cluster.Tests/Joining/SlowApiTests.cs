@@ -8,6 +8,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cluster.Tests.Joining;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Cluster.Tests.Kinds;
 

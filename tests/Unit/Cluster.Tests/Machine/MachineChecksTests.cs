@@ -4,6 +4,8 @@ using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Packages;
+using MiniKube.Machinery.Cluster.Planning;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cluster.Tests.Machine;
 

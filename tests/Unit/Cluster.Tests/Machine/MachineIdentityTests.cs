@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using MiniKube.Cluster.Tests.Joining;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Cluster.Tests.Machine;

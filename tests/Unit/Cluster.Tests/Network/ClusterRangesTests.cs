@@ -2,7 +2,7 @@ using System.Net;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Network;
-using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Cluster.Tests.Network;
 

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 
 namespace MiniKube.Cluster.Tests.Observation;

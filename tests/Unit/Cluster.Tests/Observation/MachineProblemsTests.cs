@@ -1,5 +1,4 @@
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;

@@ -1,8 +1,8 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Observation;
-using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Simulated;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cluster.Tests.Observation;
 

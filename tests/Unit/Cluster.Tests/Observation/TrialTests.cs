@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Observation.Trials;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cluster.Tests.Observation;
 

@@ -5,7 +5,7 @@ using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Mk.Tests.Needs;
 

@@ -2,7 +2,6 @@ using System.CommandLine;
 using MiniKube.Cli.Mk.Help;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
-using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Mk.Tests.Reference;
 
@@ -41,7 +40,7 @@ internal static class KindsPage
 
         """;
 
-    private static string StartOf(IClusterKind kind) =>
+    private static string StartOf(ClusterKind kind) =>
         kind.StartCommand.Split(' ', 2) is ["mk", _] && kind.NeedsRoot ? $"sudo {kind.StartCommand}" : kind.StartCommand;
 
     private static IEnumerable<string> Rows(GroupedCommands root) => CommandsPage.Documented(root)

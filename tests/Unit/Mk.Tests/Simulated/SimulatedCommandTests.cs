@@ -6,6 +6,7 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Mk.Tests.Simulated;
 

@@ -8,6 +8,7 @@ using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Hosting.Options;
 

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 

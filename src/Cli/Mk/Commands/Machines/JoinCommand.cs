@@ -3,7 +3,7 @@ using MiniKube.Cli.Mk.Needs;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 

@@ -8,7 +8,6 @@ using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Pki;
-using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;

@@ -5,7 +5,8 @@ using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Lifecycle;
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 

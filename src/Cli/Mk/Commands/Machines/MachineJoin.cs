@@ -3,7 +3,6 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
-using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;

@@ -7,7 +7,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 

@@ -7,8 +7,8 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
-using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 

@@ -4,7 +4,7 @@ using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
 
@@ -57,7 +57,7 @@ internal static class UpgradeCommand
         await member.Cluster.StartAsync(progress, cancellationToken);
         await member.ShareAsync(progress, cancellationToken);
         var verdict = await member.VerdictAsync(progress, cancellationToken);
-        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await member.Cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)),
+        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await member.Cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, cancellationToken)),
             CancellationToken.None);
         await Console.Out.WriteLineAsync($"\n{member.Machine.Name} {verdict}", CancellationToken.None);
         if (member.Machine.Version != Member.Version)

@@ -3,6 +3,8 @@ using System.Diagnostics;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Images;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Files;
 
@@ -45,7 +47,7 @@ public static class SshCommand
 
     private static ProcessStartInfo Prepare(LocalCluster cluster, int node, string[] shell)
     {
-        var (paths, name) = (cluster.Paths, cluster.Spec.NodeName(node));
+        var (paths, name) = (cluster.Paths, cluster.Plan.NodeName(node));
         var access = cluster.Kind.Targets().ShellOf(cluster.Spec, node);
         var folder = Path.Combine(paths.Node(node), "shell");
         LinkFiles(cluster, node, folder, access.IsControlPlane);
@@ -72,7 +74,7 @@ public static class SshCommand
         var paths = cluster.Paths;
         var kubernetes = Path.GetDirectoryName(paths.Manifests(node))!;
         Link(Path.Combine(folder, "etc", "kubernetes"), kubernetes);
-        Link(Path.Combine(kubernetes, "kubelet.conf"), paths.Kubeconfig("kubelet-" + cluster.Spec.NodeName(node)));
+        Link(Path.Combine(kubernetes, "kubelet.conf"), paths.Kubeconfig("kubelet-" + cluster.Plan.NodeName(node)));
         if (!isControlPlane) return;
         Link(Path.Combine(kubernetes, "pki"), paths.Pki);
         Link(Path.Combine(kubernetes, "admin.conf"), paths.AdminKubeconfig);

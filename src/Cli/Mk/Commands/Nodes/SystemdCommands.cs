@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Commands.Simulated;
 

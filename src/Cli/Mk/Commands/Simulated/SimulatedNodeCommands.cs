@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Cli.Mk.Commands.Simulated;

@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Hosting.Files;

@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Files;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 

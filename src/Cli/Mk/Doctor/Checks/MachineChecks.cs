@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 

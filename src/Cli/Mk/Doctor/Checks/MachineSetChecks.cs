@@ -3,7 +3,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 

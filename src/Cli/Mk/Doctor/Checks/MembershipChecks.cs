@@ -1,5 +1,5 @@
 using MiniKube.Machinery.Cluster.Observation;
-using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 

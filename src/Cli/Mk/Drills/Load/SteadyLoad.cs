@@ -3,7 +3,7 @@ using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
-using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Cli.Mk.Drills.Load;

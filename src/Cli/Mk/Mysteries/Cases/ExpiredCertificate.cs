@@ -45,7 +45,7 @@ internal sealed class ExpiredCertificate() : Mystery("in-the-dark", Grade.Hard, 
             Validity = TimeSpan.FromSeconds(1),
         }).Save(CertificateFile(scene), KeyFile(scene));
         // Open connections would go on using the old certificate. A child process finishes the restart even if this one is killed.
-        foreach (var node in scene.Cluster.Spec.NodeNumbers.Select(scene.Cluster.Spec.NodeName))
+        foreach (var node in scene.Cluster.Plan.NodeNumbers.Select(scene.Cluster.Plan.NodeName))
             (await scene.MkAsync($"ssh {node} -- systemctl restart kubelet")).Require();
         await scene.UntilAsync(async () => await scene.CheckProcessesAsync(ProcessKind.Kubelet) is null && !await ShowsLogsAsync(scene));
     }

@@ -57,7 +57,7 @@ internal sealed class ThrottledControllers() : Mystery("lost-in-the-mail", Grade
 
     public override async Task<string?> CheckAsync(Scene scene) => await scene.CheckAsync(App(scene))
         ?? await scene.CheckProcessesAsync(ProcessKind.ControllerManager)
-        ?? Reasons.Unless(MachineReader.CpuLimits(await scene.Cluster.ReadStatusAsync(TimeSpan.Zero, scene.CancellationToken))
+        ?? Reasons.Unless(MachineReader.CpuLimits(await scene.Cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, scene.CancellationToken))
             .Values.All(limit => limit.File != Limit.File || limit.Cores >= 0.5), Reasons.Cause);
 
     public override Task RestoreMachineAsync(Scene scene)

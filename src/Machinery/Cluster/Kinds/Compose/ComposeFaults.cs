@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Kinds.Local;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Compose;

@@ -1,17 +1,11 @@
 using MiniKube.Machinery.Cluster.Lifecycle;
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Compose;
 
 /// <summary>Docker provides the programs and the network, and stops the cluster. The container of the console starts it.</summary>
 internal sealed class ComposeLifecycle : IClusterLifecycle
 {
-    public Task<ClusterSpec> AdaptAsync(ClusterSpec spec, IReadOnlyCollection<string>? givenNetworks,
-        CancellationToken cancellationToken) => Task.FromResult(spec);
-
-    public Task<IReadOnlyList<MachineProblem>> InspectAsync(LocalCluster cluster, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<MachineProblem>>([]);
-
     public Task StartAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken) =>
         new ClusterStarter(cluster, progress, cluster.Time).RunAsync(cancellationToken);
 

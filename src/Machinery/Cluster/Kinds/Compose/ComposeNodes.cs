@@ -1,8 +1,9 @@
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Compose;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using MiniKube.Machinery.Cluster.Kinds.Local;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Compose;
@@ -8,6 +9,8 @@ namespace MiniKube.Machinery.Cluster.Kinds.Compose;
 /// <summary>The processes of a local cluster, each assigned to a service of <c>docker-compose.yml</c>.</summary>
 internal sealed class ComposePlan(ClusterSpec spec) : LocalPlan(spec)
 {
+    public override NodeNetwork Network => new(Spec.ContainerNetwork!);
+
     /// <summary>Docker forwards a port of the machine's loopback address to the console. <c>deploy/compose/console</c> keeps nodes and pods
     /// out.</summary>
     public override IEnumerable<string> ConsoleFlags => ["--bind-address=0.0.0.0"];
@@ -17,8 +20,8 @@ internal sealed class ComposePlan(ClusterSpec spec) : LocalPlan(spec)
         base.Validate();
         if (Spec.HasStaticPods || Spec.DualStack || Spec.ProxyMode != "iptables")
             throw new ClusterException("the layout kubeadm, dual stack and nftables are not available in containers");
-        if (Spec.Network.Prefix.Count('.') != 2 || !IPAddress.TryParse(Spec.Network.ControlPlane, out _))
-            throw new ClusterException($"the network must be given as three numbers, such as 172.30.0, not \"{Spec.Network.Prefix}\"");
+        if (Network.Prefix.Count('.') != 2 || !IPAddress.TryParse(Network.ControlPlane, out _))
+            throw new ClusterException($"the network must be given as three numbers, such as 172.30.0, not \"{Network.Prefix}\"");
     }
 
     /// <summary>The profile decides which containers there are, and the certificates contain their addresses.</summary>
@@ -33,8 +36,8 @@ internal sealed class ComposePlan(ClusterSpec spec) : LocalPlan(spec)
                 + "and start another with --project-name NAME");
     }
 
-    public override IEnumerable<ProcessSpec> Processes(ClusterPaths paths) =>
-        base.Processes(paths).Select(p => p with { Container = ContainerOf(p) });
+    protected override IEnumerable<ProcessSpec> StandardProcesses(ClusterPaths paths) =>
+        base.StandardProcesses(paths).Select(p => p with { Container = ContainerOf(p) });
 
     /// <summary>Docker's name server listens on a loopback address, which pods cannot reach, so <c>deploy/compose/node</c> writes this
     /// file.</summary>

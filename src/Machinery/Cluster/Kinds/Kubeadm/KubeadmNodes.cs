@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster.Kinds.Local;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Kubeadm;
 

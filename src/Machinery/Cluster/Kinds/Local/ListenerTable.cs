@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Cluster.Model;
+
 namespace MiniKube.Machinery.Cluster.Kinds.Local;
 
 /// <summary>Finds a process by the port it listens on. Those of nodes have the same ports, so their address belongs to the key.</summary>
@@ -8,8 +10,8 @@ internal sealed class ListenerTable
 
     public ListenerTable(LocalCluster cluster)
     {
-        _nodes = [.. cluster.Spec.NodeNumbers.Select(cluster.Spec.Network.NodeIp)];
-        for (var n = 1; n <= cluster.Spec.Stores; n++) Add(cluster.Spec.Addresses.StorePeer(n), $"store-{n}");
+        _nodes = [.. cluster.Plan.NodeNumbers.Select(cluster.Plan.Network.NodeIp)];
+        for (var n = 1; n <= cluster.Spec.Stores; n++) Add(cluster.Plan.Addresses.StorePeer(n), $"store-{n}");
         foreach (var process in cluster.Processes) Add(process.Spec.Address, process.Name);
     }
 

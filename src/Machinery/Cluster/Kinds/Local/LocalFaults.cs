@@ -1,5 +1,7 @@
 using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Local;
 

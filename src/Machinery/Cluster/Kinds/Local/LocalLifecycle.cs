@@ -1,19 +1,22 @@
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Local;
 
 /// <summary>The whole cluster is created on this machine, and removed from it again.</summary>
 internal sealed class LocalLifecycle : IClusterLifecycle
 {
-    public Task<ClusterSpec> AdaptAsync(ClusterSpec spec, IReadOnlyCollection<string>? givenNetworks,
+    public async Task<ClusterSpec> AdaptAsync(ClusterPlan plan, IReadOnlyCollection<string>? givenNetworks,
         CancellationToken cancellationToken)
     {
+        var spec = await Preflight.ChooseNetworksAsync(plan, givenNetworks, cancellationToken).ConfigureAwait(false);
         // The resolver is never taken away again, because running pods may use it.
-        var adapted = spec with { HasResolver = spec.HasResolver || NameServers.Read().NeedResolver };
-        return Preflight.ChooseNetworksAsync(adapted, givenNetworks, cancellationToken);
+        return spec with { HasResolver = spec.HasResolver || NameServers.Read().NeedResolver };
     }
 
     public Task<IReadOnlyList<MachineProblem>> InspectAsync(LocalCluster cluster, CancellationToken cancellationToken) =>

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Status;
 

@@ -1,8 +1,10 @@
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Local;
 
@@ -18,8 +20,8 @@ internal class LocalNodes(LocalCluster cluster) : HostNodes(cluster)
         var (network, isRunning) = (new NetworkSetup(Cluster.Spec, progress), Cluster.Processes.Any(p => p.IsRunning));
         await progress.StepAsync("network", () => network.RunAsync(isRunning, cancellationToken), ClusterStarter.Created("namespace"))
             .ConfigureAwait(false);
-        await NodeMounts.EnsureAsync(Cluster.Spec, Cluster.Paths, cancellationToken).ConfigureAwait(false);
-        foreach (var n in Cluster.Spec.NodeNumbers)
+        await NodeMounts.EnsureAsync(Cluster.Plan.NodeNumbers, Cluster.Paths, cancellationToken).ConfigureAwait(false);
+        foreach (var n in Cluster.Plan.NodeNumbers)
             await new NodeFolders(n, Cluster.Paths).MountInNamespaceAsync(progress, cancellationToken).ConfigureAwait(false);
     }
 

@@ -1,4 +1,5 @@
-using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Machine;
 

@@ -1,15 +1,19 @@
+using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Machine;
 
 /// <summary>Starts and stops this machine only. The others go on.</summary>
 internal sealed class MachineLifecycle : IClusterLifecycle
 {
-    public Task<ClusterSpec> AdaptAsync(ClusterSpec spec, IReadOnlyCollection<string>? givenNetworks,
-        CancellationToken cancellationToken) => Preflight.ChooseNetworksAsync(spec, givenNetworks, cancellationToken);
+    public Task<ClusterSpec> AdaptAsync(ClusterPlan plan, IReadOnlyCollection<string>? givenNetworks,
+        CancellationToken cancellationToken) => Preflight.ChooseNetworksAsync(plan, givenNetworks, cancellationToken);
 
     public Task<IReadOnlyList<MachineProblem>> InspectAsync(LocalCluster cluster, CancellationToken cancellationToken) =>
         Preflight.InspectAsync(cluster, cancellationToken);

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Kinds.Local;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Status;
@@ -9,7 +10,7 @@ namespace MiniKube.Machinery.Cluster.Kinds.Machine;
 /// <summary>The processes of the other machines are reported by their agents.</summary>
 internal sealed class MachineMonitor(LocalCluster cluster) : LocalMonitor(cluster)
 {
-    public override Uri? ProxyMetrics => new($"http://{Cluster.Spec.NodeIp(1)}:{Layout.ProxyProcess.MetricsPort(Cluster.Spec)}/metrics");
+    public override Uri? ProxyMetrics => new($"http://{Cluster.Plan.NodeIp(1)}:{Layout.ProxyProcess.MetricsPort(Cluster.Spec)}/metrics");
 
     public override async Task<IReadOnlyList<ProcessStatus>> ReadWholeClusterAsync(CancellationToken cancellationToken) =>
         (await new SurveyReader(Cluster, Cluster.Time).ReadAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false)).Processes;

@@ -1,7 +1,10 @@
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Planning;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Machine;
 
@@ -19,7 +22,7 @@ internal sealed class MachineNodes(LocalCluster cluster) : HostNodes(cluster)
     public override RuntimeMachine PrepareRuntime()
     {
         var runtime = _machine.RuntimeEndpoint is not null
-            ? RuntimeMachine.Read() with { Shims = [], Nvidia = NvidiaRuntimes.None, HasOwnCni = true }
+            ? ReadRuntime() with { Shims = [], Nvidia = NvidiaRuntimes.None, HasOwnCni = true }
             : base.PrepareRuntime() with { HasSystemd = _machine.HasSystemd, HasOwnCni = !_machine.HasPodNetwork };
         if (runtime.HasOwnCni) OwnCni.Prepare(runtime.CniFolder);
         return runtime with { IsWholeMachine = true };

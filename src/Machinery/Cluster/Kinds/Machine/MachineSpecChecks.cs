@@ -2,7 +2,7 @@ using System.Net;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Network;
-using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Machine;
 
@@ -10,8 +10,9 @@ namespace MiniKube.Machinery.Cluster.Kinds.Machine;
 internal static class MachineSpecChecks
 {
     /// <exception cref="ClusterException">A value is not valid.</exception>
-    public static void Validate(this MachineSpec spec, ClusterSpec cluster)
+    public static void Validate(this MachineSpec spec, ClusterPlan plan)
     {
+        var cluster = plan.Spec;
         if (NameRules.Dns1123Subdomain(spec.Name) is not null || spec.Name.Length > 63 || IPAddress.TryParse(spec.Name, out _))
             throw new ClusterException($"\"{spec.Name}\" cannot be the name of a node; choose one with --name, of at most 63 lower-case "
                 + "letters, digits, '-' and '.', that is not a number or an address");
@@ -22,12 +23,12 @@ internal static class MachineSpecChecks
             throw new ClusterException($"--pod-network must be auto, vxlan or none, not \"{spec.PodNetwork}\"");
         if (spec.TlsSans.FirstOrDefault(name => !IsCertificateName(name)) is { } wrong)
             throw new ClusterException($"--tls-san must be a DNS name in lower case or an IP address, without a port, not \"{wrong}\"");
-        if (ClusterRanges.Of(cluster).FirstOrDefault(r => IPNetwork.Parse(r.Get(cluster)).Contains(address)) is { } range)
+        if (plan.Ranges.FirstOrDefault(r => IPNetwork.Parse(r.Get(cluster)).Contains(address)) is { } range)
             throw new ClusterException($"the address of this machine, {spec.Address}, is in the cluster's {range.Flag} {range.Get(cluster)}");
-        if (spec.LoadBalancerPool.FirstOrDefault(pool => ClusterRanges.Of(cluster)
+        if (spec.LoadBalancerPool.FirstOrDefault(pool => plan.Ranges
             .Any(r => ClusterRanges.Overlap(IPNetwork.Parse(r.Get(cluster)), IPNetwork.Parse(pool)))) is { } overlap)
             throw new ClusterException($"{AddressPools.Flag} {overlap} overlaps the network of pods or of Services");
-        MachineApiAddress.Validate(spec, cluster);
+        MachineApiAddress.Validate(spec, plan);
     }
 
     private static bool IsCertificateName(string name) => IPAddress.TryParse(name, out var address)

@@ -1,32 +1,21 @@
-using MiniKube.Machinery.Cluster.Faults;
-using MiniKube.Machinery.Cluster.Machine;
-using MiniKube.Machinery.Cluster.Observation;
-using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Simulated;
 
 /// <summary>One unprivileged process contains the control plane and simulates the nodes.</summary>
-internal sealed class SimulatedKind : IClusterKind
+public static class SimulatedKind
 {
-    public string Name => "simulated";
-
-    public string StartCommand => "mk up --simulated";
-
-    public ClusterFeatures Features => ClusterFeatures.Teardown | ClusterFeatures.ClientFaults | ClusterFeatures.KubeconfigExport;
-
-    public bool NeedsRoot => false;
-
-    public IClusterLifecycle Lifecycle { get; } = new SimulatedLifecycle();
-
-    public bool Matches(ClusterSpec spec) => spec.Simulation is not null;
-
-    public IClusterTopology TopologyOf(ClusterSpec spec) => new SimulatedTopology(spec, spec.Simulation!);
-
-    public IClusterPlan PlanOf(ClusterSpec spec) => new SimulatedPlan(spec, spec.Simulation!);
-
-    public INodeProvider NodesOf(LocalCluster cluster) => throw new ClusterException("a simulated cluster has no real nodes");
-
-    public IFaultProvider FaultsOf(LocalCluster cluster) => new SimulatedFaults();
-
-    public IClusterMonitor MonitorOf(LocalCluster cluster) => new SimulatedMonitor(cluster);
+    public static ClusterKind Definition { get; } = new()
+    {
+        Name = "simulated",
+        StartCommand = "mk up --simulated",
+        Features = ClusterFeatures.Teardown | ClusterFeatures.ClientFaults | ClusterFeatures.KubeconfigExport,
+        NeedsRoot = false,
+        Matches = spec => spec.Simulation is not null,
+        PlanOf = spec => new SimulatedPlan(spec, spec.Simulation!),
+        Lifecycle = new SimulatedLifecycle(),
+        NodesOf = _ => throw new ClusterException("a simulated cluster has no real nodes"),
+        FaultsOf = _ => new SimulatedFaults(),
+        MonitorOf = cluster => new SimulatedMonitor(cluster),
+    };
 }

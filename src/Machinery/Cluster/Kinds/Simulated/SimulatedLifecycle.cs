@@ -1,16 +1,10 @@
-using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Machinery.Cluster.Kinds.Simulated;
 
 /// <summary>Needs nothing of the machine, and changes nothing outside the state folder.</summary>
 internal sealed class SimulatedLifecycle : IClusterLifecycle
 {
-    public Task<ClusterSpec> AdaptAsync(ClusterSpec spec, IReadOnlyCollection<string>? givenNetworks,
-        CancellationToken cancellationToken) => Task.FromResult(spec);
-
-    public Task<IReadOnlyList<MachineProblem>> InspectAsync(LocalCluster cluster, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<MachineProblem>>([]);
-
     public Task StartAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken) =>
         new SimulatedStarter(cluster, progress, cluster.Time).StartAsync(cancellationToken);
 

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Kinds.Local;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Cluster.Status;

@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Cluster.Status;
@@ -67,7 +68,7 @@ internal sealed class SimulatedStarter(LocalCluster cluster, Progress progress, 
     {
         var before = saved.Simulation ?? throw new ClusterException($"{_paths.Root} has a cluster that is not simulated");
         var hasMoved = before.ApiPort != _spec.Simulation!.ApiPort;
-        foreach (var process in new LocalCluster(saved, _paths, time).Processes)
+        foreach (var process in cluster.With(saved).Processes)
         {
             var isOutdated = process.Spec.Kind == ProcessKind.Console
                 ? hasMoved || saved.ConsolePort != _spec.ConsolePort

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Machinery.Cluster.Observation.Machines;
 

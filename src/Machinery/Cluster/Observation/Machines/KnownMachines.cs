@@ -9,6 +9,8 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Loops;
 

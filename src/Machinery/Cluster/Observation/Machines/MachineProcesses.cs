@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 

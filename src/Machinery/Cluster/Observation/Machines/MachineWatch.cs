@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Loops;
 

@@ -1,4 +1,6 @@
 using System.Net;
+using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation.Machines;
 

@@ -2,6 +2,7 @@ using System.Net;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation.Machines;
@@ -106,7 +107,7 @@ public sealed class SurveyReader(LocalCluster cluster, TimeProvider time)
     {
         if (machine.Name == cluster.Spec.Machine!.Name)
         {
-            var processes = await cluster.ReadStatusAsync(sample, cancellationToken).ConfigureAwait(false);
+            var processes = await cluster.Monitor.ReadStatusAsync(sample, cancellationToken).ConfigureAwait(false);
             return new MachineStatus(machine)
             {
                 IsLocal = true,

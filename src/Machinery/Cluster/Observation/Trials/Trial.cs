@@ -1,6 +1,6 @@
 using System.Net;
 using MiniKube.Machinery.Cluster.Network;
-using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation.Trials;
 

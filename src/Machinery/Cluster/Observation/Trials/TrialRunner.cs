@@ -2,7 +2,9 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation.Trials;
 
