@@ -17,7 +17,7 @@ unused_libraries='^(AWSSDK|Tomlyn|System\.Interactive)\b'
 host_assemblies() { basename -a "$host_build"/*.dll | grep -vE "$unused_libraries"; }
 
 # The host uses only a small part of these, such as the kubelet's protocols for logs and exec. Their machine code would add 3 MB to each host.
-precompiled_assemblies() { host_assemblies | grep -vxE '(mk-kubelet|MiniKube\.Machinery\.Cluster|Yarp\.ReverseProxy)\.dll'; }
+precompiled_assemblies() { host_assemblies | grep -vxE '(mk-kubelet|MiniKube\.Machinery\.Cluster|MiniKube\.Testing|Yarp\.ReverseProxy)\.dll'; }
 
 # Needs an installed ASP.NET Core runtime, and runs wherever there is one.
 stage_portable_host() { # folder
@@ -112,7 +112,7 @@ build_testing() {
   fi
   cp -r "$root/docs" "$root/CHANGELOG.md" "$library/Package/README.md" "$tree"
   rm "$tree/docs/learn/killed-leader.gif" # only the repository's README shows it
-  install -Dm644 -t "$tree/buildTransitive/net8.0" "$library/Package/MiniKube.Testing.targets"
+  install -Dm644 -t "$tree/buildTransitive/net11.0" "$library/Package/MiniKube.Testing.targets"
   quietly dotnet pack "$library" --artifacts-path "$work/library" --output "$work" -nologo -v:quiet -nodeReuse:false \
     -p:Version="${version%.*}" -p:PackageVersion="$version" -p:PackageTree="$tree"
   [ "$(stat -c %s "$package")" -le 250000000 ] || fail "${package##*/} is larger than the 250 MB that NuGet feeds accept"

@@ -24,7 +24,7 @@ public sealed class TestingPackageTests : IDisposable
         await RunAsync("chmod -R a+rX . && find cache -name mk-testing-host -exec chmod 644 {} + && install -d -o nobody home home/tmp");
         (await RunAsync("cd home && setpriv --reuid nobody --regid 65534 --clear-groups env -u MK_TESTING_HOST "
             + "HOME=$PWD TMPDIR=$PWD/tmp "
-            + "DOTNET_GENERATE_ASPNET_CERTIFICATE=false dotnet test ../project/bin/Debug/net8.0/Outside.dll")).MustSay("Passed:     1");
+            + "DOTNET_GENERATE_ASPNET_CERTIFICATE=false dotnet test ../project/bin/Debug/net11.0/Outside.dll")).MustSay("Passed:     1");
 
         await Shell.UntilAsync("the host has ended and deleted its files", async () =>
         {
@@ -40,7 +40,7 @@ public sealed class TestingPackageTests : IDisposable
     {
         using var archive = ZipFile.OpenRead(package);
         Assert.DoesNotContain("<dependency ", Read("MiniKube.Testing.nuspec"), StringComparison.Ordinal);
-        Assert.Contains("TestCluster.StartAsync", Read("lib/net8.0/MiniKube.Testing.xml"), StringComparison.Ordinal);
+        Assert.Contains("TestCluster.StartAsync", Read("lib/net11.0/MiniKube.Testing.xml"), StringComparison.Ordinal);
         Assert.Contains("The gRPC Authors", Read("licenses/NOTICES.txt"), StringComparison.Ordinal);
         var host = archive.Entries.Where(entry => entry.FullName.StartsWith("hosts/", StringComparison.Ordinal)).Select(e => e.Name);
         if (TestedPrograms.AreNative) Assert.Equal("mk-testing-host", Assert.Single(host));

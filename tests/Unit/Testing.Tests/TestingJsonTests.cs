@@ -2,11 +2,9 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Connecting;
 using MiniKube.Testing.Host.Clusters;
-using MiniKube.Testing.Host.Faults;
-using MiniKube.Testing.Host.Observation;
-using MiniKube.Testing.Host.Serving;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Tests;
 
@@ -15,7 +13,7 @@ public sealed class TestingJsonTests
     [Fact]
     public async Task Absent_members_keep_their_defaults()
     {
-        Assert.Equivalent(new ClusterSettings(), await ReadAsync<ClusterSettings>("{}", ControlServer.Json), strict: true);
+        Assert.Equivalent(new ClusterSettings(), await ReadAsync<ClusterSettings>("{}"), strict: true);
         Assert.Equivalent(new RestRequest(), await ReadAsync<RestRequest>("{}"), strict: true);
         Assert.Equivalent(new StateRequest(), await ReadAsync<StateRequest>("{}"), strict: true);
     }
@@ -33,10 +31,30 @@ public sealed class TestingJsonTests
     {
         var spec = await ReadAsync<FaultSpec>("""{"kind":"lag","user":"u","atWrite":2,"name":null}""");
         Assert.Equal("""{"id":"1","fault":{"kind":"lag","user":"u","atWrite":2},"state":"waiting","fired":0,"withheld":0}""",
-            JsonSerializer.Serialize(new(Id: "1", spec, default, 0, 0), ClusterParts.Json.Of<Host.Faults.FaultReport>()));
+            JsonSerializer.Serialize(new(Id: "1", spec, default, 0, 0), ClusterParts.Json.Of<FaultReport>()));
     }
 
-    private static Task<T> ReadAsync<T>(string body, TestingJson? json = null)
-        where T : class => (json ?? ClusterParts.Json)
+    [Fact]
+    public async Task The_host_and_the_library_exchange_the_records_of_a_local_program()
+    {
+        var request = new LocalRequest(Program: "manager", Answers: [new("pod", "db-*", "*", 5432, 20000)]);
+        var line = new SessionLine(Container: new("deployment/manager", "shop", "manager-0", "manager", "user", "{}")
+        {
+            Command = [],
+            Args = ["--a"],
+            Env = new Dictionary<string, string> { ["POD_NAME"] = "manager-0" },
+            Ports = [8080],
+            WebhookPorts = [9443],
+            Mounts = [new("/key", IsScratch: false, [new("", UnixFileMode.UserRead, [1, 2])])],
+        });
+
+        var written = JsonSerializer.Serialize(line, ClusterParts.Json.Of<SessionLine>());
+
+        Assert.Equivalent(request, await ReadAsync<LocalRequest>(Json.Write(Json.From(request))), strict: true);
+        Assert.Equivalent(line, Json.Parse(written).As<SessionLine>(), strict: true);
+    }
+
+    private static Task<T> ReadAsync<T>(string body)
+        where T : class => ClusterParts.Json
         .ReadAsync<T>(new DefaultHttpContext { Request = { Body = new MemoryStream(Encoding.UTF8.GetBytes(body)) } });
 }

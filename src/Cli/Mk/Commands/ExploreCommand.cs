@@ -2,7 +2,7 @@ using System.CommandLine;
 using MiniKube.Cli.Mk.Commands.Handover;
 using MiniKube.Cli.Mk.Exploring;
 using MiniKube.Cli.Mk.Exploring.Reports;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Cli.Mk.Commands;
 

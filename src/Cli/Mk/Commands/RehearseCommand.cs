@@ -5,7 +5,7 @@ using MiniKube.Cli.Mk.Exploring;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Rehearsing;
 using MiniKube.Machinery.Cluster.Simulated;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Cli.Mk.Commands;
 

@@ -1,9 +1,12 @@
 using MiniKube.Cli.Mk.Exploring.Reports;
 using MiniKube.Testing;
 using MiniKube.Testing.Connecting;
+using MiniKube.Testing.Evidence;
 using MiniKube.Testing.Exploring;
-using MiniKube.Testing.Exploring.Runs;
+using MiniKube.Testing.Inputs;
 using MiniKube.Testing.Objects;
+using MiniKube.Testing.Reporting;
+using MiniKube.Testing.Runs;
 
 namespace MiniKube.Cli.Mk.Exploring;
 
@@ -42,8 +45,10 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
     private readonly List<string> _notices = [];
     private readonly SecretValues _secrets = HiddenValues.Of(input.Program.Environment.Values, [.. input.Manifests]);
     private readonly DateTimeOffset _start = time.GetUtcNow();
-    private Func<ExploreResult> _soFar = () => new();
+    private Search? _search;
     private DateTimeOffset _saved;
+
+    private ExploreResult ResultSoFar => _search?.Result ?? new();
 
     /// <summary>However it ends, the clusters, their host and their files are gone, and the report has the runs that have ended.</summary>
     public async Task<SearchReport> RunAsync(CancellationToken cancellationToken)
@@ -54,14 +59,14 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
         {
             return ReportOf(await SearchAsync(cancellationToken), null);
         }
-        catch (Exception e) when (e is TestClusterException or TimeoutException or ArgumentException
+        catch (Exception e) when (e is SearchException or TestClusterException or TimeoutException or ArgumentException
             || cancellationToken.IsCancellationRequested)
         {
             // Ctrl-C also reaches the host, and the errors that follow from that are not a result.
             await HostProcess.StopSharedAsync();
-            if (cancellationToken.IsCancellationRequested) return ReportOf(_soFar(), Interrupted);
+            if (cancellationToken.IsCancellationRequested) return ReportOf(ResultSoFar, Interrupted);
             var message = e.Message.Replace("workloads; choose one of", "workloads; choose one with --workload", StringComparison.Ordinal);
-            return ReportOf(_soFar(), _secrets.Hide(message)) with { FailedRun = (e as TestClusterException)?.Run ?? RunRecord.Empty };
+            return ReportOf(ResultSoFar, _secrets.Hide(message)) with { FailedRun = (e as SearchException)?.Run ?? RunRecord.Empty };
         }
         finally
         {
@@ -88,24 +93,25 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
         foreach (var (index, name) in names.Index()) progress.Line($"Step {index + 1}: {name}");
         var options = input.Options with
         {
+            Accepts = input.Gate.Entries is [] ? null : input.Gate.Accepts,
+            Wording = new Wording(ExploreFlags.NameOf, "To repeat it", fault => input.Repeat.For(fault, _secrets.Hide)),
+            StepNames = names,
+            UpgradeStep = input.From is null ? null : names.Count - 1,
+            Passed = passed.Earlier,
+        };
+        var listener = new SearchListener
+        {
             Progress = step =>
             {
                 waits.RecordOutput();
                 Show(step);
             },
-            Waits = waits,
-            Accepts = input.Gate.Entries is [] ? null : input.Gate.Accepts,
             Notice = Notice,
-            Secrets = _secrets,
-            Wording = new Wording(ExploreFlags.NameOf, "To repeat it", fault => input.Repeat.For(fault, _secrets.Hide)),
-            StepNames = names,
-            UpgradeStep = input.From is null ? null : names.Count - 1,
-            Passed = passed.Earlier,
-            Passing = passed.Add,
-            Began = soFar => _soFar = soFar,
+            Passed = passed.Add,
+            Waits = waits,
         };
-        var result = await cluster.ExploreAsync(installed.Operator, (run, stop) => Scenario.RunAsync(installed.Steps, run, stop), options,
-            cancellationToken);
+        _search = new Search(installed.Subject, options, listener, _secrets);
+        var result = await _search.RunAsync(cancellationToken);
         NoticeUnusedEntries(result);
         return result;
     }
@@ -136,7 +142,7 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
     {
         try
         {
-            lock (_gate) folder.Write(ReportOf(_soFar(), state));
+            lock (_gate) folder.Write(ReportOf(ResultSoFar, state));
         }
         catch (CommandException)
         {

@@ -8,7 +8,7 @@ using MiniKube.Cli.Mk.Resources.Reading;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Inputs;
 using MiniKube.Testing.Objects;
 
 namespace MiniKube.Cli.Mk.Exploring;

@@ -1,8 +1,8 @@
 using System.Buffers.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Testing.Connecting;
-using MiniKube.Testing.Exploring;
 using MiniKube.Testing.Objects;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Cli.Mk.Exploring;
 

@@ -1,11 +1,18 @@
 using MiniKube.Testing;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Inputs;
 using MiniKube.Testing.Objects;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Cli.Mk.Exploring;
 
 /// <summary>What a search begins with. The caller disposes the cluster.</summary>
-internal sealed record Installed(TestCluster Cluster, TestOperator Operator, IReadOnlyList<IScenarioStep> Steps);
+internal sealed record Installed(TestCluster Cluster, TestOperator Operator, IReadOnlyList<IScenarioStep> Steps)
+{
+    public SearchSubject Subject => new(Cluster, Operator, (run, stop) => Scenario.RunAsync(Steps, run, stop))
+    {
+        NextOperator = Steps.OfType<UpgradeStep>().SingleOrDefault()?.Next.Operator,
+    };
+}
 
 /// <summary>A release as it has been installed, without the objects that were left out.</summary>
 internal sealed record InstalledRelease(InstallPlan Plan, TestOperator Operator);

@@ -1,6 +1,6 @@
 using MiniKube.Cli.Mk.Exploring.Reports;
 using MiniKube.Cli.Mk.Printing;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Cli.Mk.Exploring;
 

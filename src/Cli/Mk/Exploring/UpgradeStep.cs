@@ -17,7 +17,7 @@ internal sealed record UpgradeStep(InstallPlan Old, InstalledRelease Next, strin
         await cluster.UpgradeAsync(_old, Next.Plan.First, cancellationToken);
         await cluster.PruneAsync(_old.DroppedBy(_next), Namespace, cancellationToken);
         await cluster.UpgradeAsync(_old, Next.Plan.Webhooks, cancellationToken);
-        await cluster.ReplaceOperatorInSearch!(Next.Operator, cancellationToken);
+        await cluster.SearchRun!.UpgradeOperatorAsync(cancellationToken);
         await cluster.UpgradeAsync(_old, Next.Plan.Deferred, cancellationToken);
     }
 

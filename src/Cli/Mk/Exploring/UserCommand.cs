@@ -1,8 +1,7 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Testing;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Connecting;
 using MiniKube.Testing.Local;
 
 namespace MiniKube.Cli.Mk.Exploring;
@@ -26,23 +25,22 @@ internal sealed record UserCommand(string Line) : IScenarioStep
     }
 
     public Task RunAsync(TestCluster cluster, CancellationToken cancellationToken) =>
-        RunAsync(cluster.KubeconfigPath, cluster.ScenarioOutput, cancellationToken);
+        RunAsync(cluster.KubeconfigPath, cluster.SearchRun is { } run ? run.AddOutput : null, cancellationToken);
 
     /// <summary>What the command leaves running is killed. Cancelling kills all of it.</summary>
     /// <param name="kubeconfig">Caches go into its folder, which is deleted with the cluster.</param>
     /// <exception cref="TestClusterException">The command fails. The first line is the same in each run that fails like this.</exception>
     public async Task RunAsync(string kubeconfig, Action<string>? output, CancellationToken cancellationToken)
     {
-        var last = new ConcurrentQueue<string>();
+        var last = new LastLines(MaxLinesInErrors);
         await using var sandbox = new PlainSandbox();
-        var code = await OperatorProcess.RunAsync(sandbox, Describe(kubeconfig), kubeconfig, line =>
+        var code = await ClientProcess.RunAsync(sandbox, Describe(kubeconfig), kubeconfig, line =>
         {
             output?.Invoke(line);
-            last.Enqueue(line);
-            if (last.Count > MaxLinesInErrors) last.TryDequeue(out _);
+            last.Add(line);
         }, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
-        if (code != 0) throw new TestClusterException(string.Join('\n', last.Prepend($"`{Line}` fails:")));
+        if (code != 0) throw new TestClusterException(last.Below($"`{Line}` fails:"));
     }
 
     private ProcessStartInfo Describe(string kubeconfig)

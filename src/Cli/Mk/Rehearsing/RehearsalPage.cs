@@ -1,7 +1,7 @@
 using MiniKube.Cli.Mk.Exploring.Reports;
 using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Hosting;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Reporting;
 using static MiniKube.Cli.Mk.Exploring.Reports.UserText;
 
 namespace MiniKube.Cli.Mk.Rehearsing;

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 using MiniKube.Machinery.Cluster.Simulated;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Cli.Mk.Rehearsing;
 

@@ -1,6 +1,6 @@
 using MiniKube.Cli.Mk.Exploring;
 using MiniKube.Machinery.Cluster.Simulated;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Cli.Mk.Rehearsing;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster.Simulated;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Cli.Mk.Rehearsing;
 

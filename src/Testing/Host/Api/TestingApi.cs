@@ -6,8 +6,6 @@ using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.Testing.Host.Api;
 
-internal sealed record ItemList<T>(IEnumerable<T> Items);
-
 /// <summary>Answers a request below <c>/testing/</c>. The result is sent as JSON, and its type must be known to
 /// <see cref="TestingApi.Json"/>. Throw a <see cref="StatusException"/> to refuse. The result of a handler that streams is ignored.
 /// </summary>

@@ -4,17 +4,17 @@ using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Api;
 
-/// <summary>The JSON of the host's own routes: members and enums in camel case, no nulls, and unknown members are refused.</summary>
-/// <param name="bodies">The types of all requests and responses. A member of a request that has a default needs <c>set</c>: the generated
-/// reader overwrites an <c>init</c> member even if it is absent.</param>
+/// <summary>The JSON of the host's own routes: members in camel case, no nulls, and unknown members are refused.</summary>
+/// <param name="bodies">The types that are not in <see cref="ProtocolJson"/>.</param>
 internal sealed partial class TestingJson(IJsonTypeInfoResolver bodies)
 {
     private readonly JsonSerializerOptions _options = new()
     {
-        TypeInfoResolver = bodies,
+        TypeInfoResolver = JsonTypeInfoResolver.Combine(ProtocolJson.Default, bodies),
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
@@ -22,14 +22,6 @@ internal sealed partial class TestingJson(IJsonTypeInfoResolver bodies)
         RespectRequiredConstructorParameters = true,
         MaxDepth = 1000,
     };
-
-    /// <summary>Adds an enum that occurs in the bodies. Call it before the first use.</summary>
-    public TestingJson WithEnum<T>()
-        where T : struct, Enum
-    {
-        _options.Converters.Add(new JsonStringEnumConverter<T>(JsonNamingPolicy.CamelCase, allowIntegerValues: false));
-        return this;
-    }
 
     public JsonTypeInfo<T> Of<T>() => _options.GetTypeInfo<T>();
 

@@ -21,7 +21,7 @@ namespace MiniKube.Testing.Host.Clusters;
 /// <param name="Admin">The administrator's client.</param>
 internal sealed record ClusterParts(ClusterPaths Paths, KubeClient Admin, ILoggerFactory Logs)
 {
-    public static TestingJson Json { get; } = new TestingJson(RouteBodies.Default).WithEnum<FaultState>();
+    public static TestingJson Json { get; } = new(RouteBodies.Default);
 
     public CertManagerStandIn CertManager { get; } = new(Admin, Logs);
 

@@ -5,11 +5,9 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Credentials;
-
-/// <param name="User">Any name, also that of a service account: <c>system:serviceaccount:NAMESPACE:NAME</c>.</param>
-internal sealed record KubeconfigRequest(string User, IReadOnlyList<string>? Groups = null);
 
 /// <summary><c>POST /testing/kubeconfigs</c> returns a kubeconfig with a new client certificate for a user.</summary>
 internal static class KubeconfigRoute

@@ -1,8 +1,8 @@
 using System.Net;
-using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Credentials;
 
@@ -20,6 +20,6 @@ internal static class ServerCertificateRoute
             IpAddresses = [IPAddress.Loopback, IPAddress.IPv6Loopback],
             Usage = CertificateUsage.Server,
         });
-        return Task.FromResult<object>(new JsonObject { ["certificate"] = issued.CertificatePem, ["key"] = issued.PrivateKeyPem });
+        return Task.FromResult<object>(new ServerCertificate(issued.CertificatePem, issued.PrivateKeyPem));
     });
 }

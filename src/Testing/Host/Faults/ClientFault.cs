@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Faults;
 

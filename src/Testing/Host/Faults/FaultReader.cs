@@ -6,6 +6,8 @@ using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Cluster.Manifests;
 using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Faults;
 

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Faults;
 

@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Faults;
 

@@ -3,10 +3,9 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Journal;
-
-internal sealed record WriteList(IEnumerable<JournalEntry> Items, long Sequence);
 
 /// <summary><c>GET /testing/writes</c> returns the latest writes and forbidden reads, oldest first, and <c>GET /testing/reads</c> what each
 /// user lists and watches. Query parameters select among them.</summary>

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Testing.Protocol;
 using Mvccpb;
 
 namespace MiniKube.Testing.Host.Journal;

@@ -1,19 +1,7 @@
-using System.IO.Enumeration;
 using System.Net;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Local;
-
-/// <summary>A program of the user's that answers calls to Services or pods.</summary>
-/// <param name="Kind"><c>service</c>, <c>pod</c>, or empty for both.</param>
-/// <param name="Name">In this and in the namespace, <c>*</c> stands for any text.</param>
-/// <param name="LocalPort">Where the program listens on this machine's loopback.</param>
-internal sealed record AnswerRule(string Kind, string Name, string Namespace, int Port, int LocalPort)
-{
-    public const string OfService = "service", OfPod = "pod";
-
-    public bool Names(string kind, string ns, string name) => (Kind.Length == 0 || Kind == kind)
-        && FileSystemName.MatchesSimpleExpression(Name, name) && FileSystemName.MatchesSimpleExpression(Namespace, ns);
-}
 
 /// <summary>The answers of one session. Safe for concurrent use.</summary>
 internal sealed class Answers(IReadOnlyList<AnswerRule> rules)

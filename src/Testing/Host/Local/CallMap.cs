@@ -4,18 +4,9 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Local;
-
-/// <summary>The body of <c>POST /testing/local-calls/ID</c>: a full DNS name, or an address and a port.</summary>
-internal sealed record CallRequest(string? Name = null, string? Address = null, int Port = 0);
-
-/// <summary>Where a call of a local program leads. All members are null if the name or address is not the cluster's.</summary>
-/// <param name="Addresses">The result of a lookup.</param>
-/// <param name="Port">Takes the connection, on this machine's loopback or behind <paramref name="Socket"/>.</param>
-/// <param name="Socket">See <see cref="LocalRequest.Socket"/>.</param>
-/// <param name="Called">The Service or pod as <c>--answer</c> names it, without a port. Null for the API server and local programs.</param>
-internal sealed record CallResult(IReadOnlyList<string>? Addresses = null, int? Port = null, string? Socket = null, string? Called = null);
 
 /// <summary>Does the work of the cluster's DNS and of kube-proxy for one state of the cluster. Unlike Kubernetes, it ignores whether pods
 /// are ready, because the program that answers for them is.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
@@ -8,26 +7,9 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Rules.ContainerInputs;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Testing.Host.Credentials;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Local;
-
-/// <summary>A container as the kubelet would start it. The library's <c>PodContainer</c> reads it, and describes the members.</summary>
-internal sealed record LocalContainer(string Workload, string Namespace, string PodName, string Name, string User, string Kubeconfig)
-{
-    public IReadOnlyList<string> Command { get; init; } = [];
-
-    public IReadOnlyList<string> Args { get; init; } = [];
-
-    public IReadOnlyDictionary<string, string>? Env { get; init; }
-
-    public IReadOnlyList<int> Ports { get; init; } = [];
-
-    public IReadOnlyList<int> WebhookPorts { get; init; } = [];
-
-    public JsonObject? ReadinessProbe { get; init; }
-
-    public IReadOnlyList<LocalMount> Mounts { get; init; } = [];
-}
 
 /// <summary>Applies the kubelet's rules to the container of one session.</summary>
 /// <param name="notice">Gets a message for each part of the pod that is left out or out of date.</param>
@@ -42,11 +24,11 @@ internal sealed class ContainerResolver(LocalSession session, CachedObjects obje
         ["memory"] = Quantity.Parse(Text(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)),
     });
 
-    private LocalContainer? _last;
+    private PodContainer? _last;
 
     /// <summary>Once this has succeeded, variables and mounts whose objects are deleted keep their last content.</summary>
     /// <exception cref="ContainerConfigException">Something that the container needs is missing.</exception>
-    public async Task<LocalContainer> ResolveAsync(CancellationToken cancellationToken)
+    public async Task<PodContainer> ResolveAsync(CancellationToken cancellationToken)
     {
         var account = await sources.AccountAsync(session.Pod, cancellationToken);
         var pod = session.Pod with { Spec = ServiceAccountPlugin.WithAccount(session.Pod.Spec!, account) };
@@ -56,13 +38,13 @@ internal sealed class ContainerResolver(LocalSession session, CachedObjects obje
         foreach (var other in pod.Spec.Containers.Where(c => c.Name != container.Name))
             notice($"the container \"{other.Name}\" is not run");
         var env = await EnvironmentAsync(pod, container, cancellationToken);
-        List<LocalMount> mounts = [];
+        List<PodMount> mounts = [];
         foreach (var mount in container.VolumeMounts ?? []) mounts.Add(await MountAsync(pod, mount, env, cancellationToken));
 
         var user = $"system:serviceaccount:{pod.Namespace}:{account.Name}";
         var token = await sources.GetAsync(pod, audience: null, expirationSeconds: 0, cancellationToken);
         var kubeconfig = KubeconfigRoute.Kubeconfig(server, sources.Authority, user, new() { ["token"] = token.Token }, pod.Namespace);
-        return _last = new LocalContainer($"{session.Workload}", pod.Namespace, pod.Name, container.Name, user, kubeconfig.ToJsonString())
+        return _last = new PodContainer($"{session.Workload}", pod.Namespace, pod.Name, container.Name, user, kubeconfig.ToJsonString())
         {
             Command = Expand(container.Command, env),
             Args = Expand(container.Args, env),
@@ -104,10 +86,10 @@ internal sealed class ContainerResolver(LocalSession session, CachedObjects obje
         return null;
     }
 
-    private async Task<LocalMount> MountAsync(Pod pod, VolumeMount mount, IReadOnlyDictionary<string, string> env,
+    private async Task<PodMount> MountAsync(Pod pod, VolumeMount mount, IReadOnlyDictionary<string, string> env,
         CancellationToken cancellationToken)
     {
-        var empty = LocalMount.Scratch(mount.MountPath);
+        var empty = LocalMounts.Scratch(mount.MountPath);
         // The template of a StatefulSet does not list the volumes of its claims.
         var volume = pod.Spec?.Volumes?.FirstOrDefault(v => v.Name == mount.Name);
         if (volume is null || ProjectedSources.Projection(volume) is not { } projection)
@@ -122,7 +104,7 @@ internal sealed class ContainerResolver(LocalSession session, CachedObjects obje
             var projected = new ProjectedSources(sources, sources);
             foreach (var source in projection.Sources ?? [])
                 await projected.ProjectAsync(pod, source, projection.DefaultMode, _facts, files.AddRange, cancellationToken);
-            return LocalMount.Of(mount.MountPath, VariableExpansion.SubPath(mount, env), files);
+            return LocalMounts.Of(mount.MountPath, VariableExpansion.SubPath(mount, env), files);
         }
         catch (VolumeException e) when (_last?.Mounts.FirstOrDefault(m => m.Path == empty.Path) is { } last)
         {

@@ -17,10 +17,9 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Certificates;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Local;
-
-internal sealed record ReadinessRequest(bool Ready);
 
 /// <summary>Lets programs on this machine take the place of pods. <c>POST /testing/local</c> opens a session, which lasts as long as the
 /// request. <c>PUT /testing/local/ID</c> says whether the program is ready, and <c>DELETE</c> returns when the place is free.

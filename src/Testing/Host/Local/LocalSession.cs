@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Local;
 

@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Node.Simulator.Behaviors;
+using SimulatorRule = MiniKube.Node.Simulator.Behaviors.PodRule;
 
 namespace MiniKube.Testing.Host.Local;
 
@@ -74,6 +75,6 @@ internal sealed class LocalSessions(PodRules rules)
 
     private sealed record Entry(LocalSession Session, CancellationTokenSource End)
     {
-        public PodRule? Rule { get; set; }
+        public SimulatorRule? Rule { get; set; }
     }
 }

@@ -8,11 +8,9 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Rules.ContainerInputs;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Local;
-
-/// <summary>One line of the response to <c>POST /testing/local</c>. It has one of the members.</summary>
-internal sealed record SessionLine(string? Id = null, string? Notice = null, LocalContainer? Container = null);
 
 /// <summary>Sends the container of a session when it can start, and again whenever it changes.</summary>
 internal sealed class SessionStream(LocalSession session, StorageParts storage, HttpResponse response, TestingJson json)
@@ -58,7 +56,7 @@ internal sealed class SessionStream(LocalSession session, StorageParts storage, 
     }
 
     /// <returns>Null if something is missing.</returns>
-    private async Task<LocalContainer?> ResolveAsync(ContainerResolver resolver, CancellationToken cancellationToken)
+    private async Task<PodContainer?> ResolveAsync(ContainerResolver resolver, CancellationToken cancellationToken)
     {
         var isStarting = _sentContainer is null;
         var hint = isStarting ? await ProvideSecrets(session.Pod, cancellationToken) : null;

@@ -6,6 +6,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Simulator.Behaviors;
 using MiniKube.Node.Simulator.Running;
+using MiniKube.Testing.Protocol;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Testing.Host.Local;

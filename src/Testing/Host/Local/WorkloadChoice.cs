@@ -1,15 +1,9 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Local;
-
-/// <summary>The body of <c>POST /testing/local</c>. The host chooses whatever is null.</summary>
-/// <param name="Workload"><c>KIND/NAME</c> or <c>NAME</c>.</param>
-/// <param name="Program">The path of the program, whose name helps to choose.</param>
-/// <param name="Socket">The unix socket through which the program is reached; null if it listens on this machine's loopback.</param>
-internal sealed record LocalRequest(string? Workload = null, string? Namespace = null, string? Container = null, string? Program = null,
-    string? Socket = null, IReadOnlyList<AnswerRule>? Answers = null);
 
 /// <summary>Chooses the container that a program replaces. Each refusal is a 400 that lists the choices.</summary>
 internal static class WorkloadChoice

@@ -3,17 +3,9 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Cluster.Manifests;
 using MiniKube.Machinery.Formats;
 using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Manifests;
-
-/// <param name="Name">What errors call the file.</param>
-/// <param name="Text">YAML or JSON, with any number of documents.</param>
-internal sealed record ManifestFile(string Name, string Text);
-
-internal sealed record ManifestRequest(IReadOnlyList<ManifestFile> Files);
-
-/// <param name="Source">The file and the number of the document. Empty documents are not counted.</param>
-internal sealed record ManifestObject(string Source, JsonObject Object);
 
 /// <summary><c>POST /testing/manifests</c> returns the objects in some files, in the order in which to apply them. It applies nothing.
 /// </summary>
@@ -38,7 +30,7 @@ internal static class ManifestRoute
     private static int Rank(string kind) =>
         Array.IndexOf(First, kind) is >= 0 and var early ? early : First.Length + 1 + Array.IndexOf(Last, kind);
 
-    private static List<ManifestObject> Read(ManifestFile? file)
+    private static List<ManifestObject> Read(ManifestText? file)
     {
         if (file is null) throw ApiErrors.BadRequest("a file must not be null");
         var (objects, number) = (new List<ManifestObject>(), 1);

@@ -5,10 +5,9 @@ using MiniKube.Machinery.Client.Discovery;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Manifests;
 using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Manifests;
-
-internal sealed record FoundResource(string Root, string Group, string ApiVersion, string Kind, string Plural, bool Namespaced);
 
 /// <summary><c>GET /testing/resources?name=deploy</c> and <c>?apiVersion=apps/v1&amp;kind=Deployment</c> find a resource as kubectl does.
 /// <c>POST /testing/sync</c> returns when all earlier writes are in effect: definitions, webhooks, roles and their bindings.</summary>

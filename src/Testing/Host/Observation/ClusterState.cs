@@ -6,55 +6,9 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Observation;
-
-internal sealed record StateRequest
-{
-    /// <summary>Objects and fields to leave out. See <see cref="IgnoreRule"/>.</summary>
-    public IReadOnlyList<string> Ignore { get; set; } = [];
-
-    /// <summary>Objects to which a client gives random names, as <c>RESOURCE/PREFIX</c>.</summary>
-    public IReadOnlyList<string> RandomNames { get; set; } = [];
-
-    /// <summary>The user of the operator. Without it, objects have no <see cref="Origin"/>.</summary>
-    public string? Operator { get; set; }
-
-    /// <summary>The sequence number after which writes are steps, or are part of a history.</summary>
-    public long After { get; set; }
-
-    /// <summary>Limits a history to the writes of Secrets, which is much cheaper.</summary>
-    public bool OnlySecrets { get; set; }
-}
-
-/// <summary>One object without what differs between any two clusters. Objects with generated names can have the same name here.</summary>
-/// <param name="Fields">Values in JSON, by their paths.</param>
-internal sealed record ObjectState(string Resource, string Namespace, string Name, SortedDictionary<string, string> Fields, Origin? Origin)
-{
-    /// <inheritdoc cref="OldRevisions.EndedPhasesAsync"/>
-    public List<string>? EndedPhases { get; init; }
-
-    /// <summary>Null unless the request names an operator.</summary>
-    public ObjectIdentity? Identity { get; init; }
-
-    /// <summary>Null unless the request names an operator, and that has changed the object.</summary>
-    public List<Rewrite>? Rewrites { get; init; }
-}
-
-/// <summary>What tells an object from others in its own cluster.</summary>
-/// <param name="Name">Without masks.</param>
-/// <param name="Owner">The UID of its controller, or else of a pod that owns it, or null.</param>
-internal sealed record ObjectIdentity(string Uid, string Name, string? Owner)
-{
-    public static ObjectIdentity Of(SourceObject source)
-    {
-        var metadata = source.Document["metadata"];
-        var owners = metadata?["ownerReferences"] as JsonArray ?? [];
-        var owner = owners.FirstOrDefault(reference => (bool?)reference?["controller"] == true)
-            ?? owners.FirstOrDefault(reference => (string?)reference?["kind"] == "Pod");
-        return new($"{metadata?["uid"]}", source.Name, owner?["uid"]?.ToString());
-    }
-}
 
 /// <summary>An object as it is stored.</summary>
 internal sealed record SourceObject(string Resource, bool IsCustom, string Namespace, string Name, JsonObject Document);
@@ -87,14 +41,14 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
             if (own.Exists(rule => rule.Path is null)) continue;
             var fields = new ObjectFields(source, masks).Read();
             foreach (var path in fields.Keys.Where(path => own.Exists(rule => rule.Covers(path))).ToList()) fields.Remove(path);
-            var origin = own.Exists(rule => rule.Covers(Origins.Path)) ? null : origins?.Of(source);
+            var origin = own.Exists(rule => rule.Covers(Origin.Path)) ? null : origins?.Of(source);
             var past = changes[(source.Resource, source.Namespace, source.Name)];
             var rewrites = await _rewrites.OfAsync(source, [.. past], request, masks, cancellationToken);
             rewrites?.RemoveAll(rewrite => own.Exists(rule => rule.Covers(rewrite.Path)));
-            states.Add(new(source.Resource, masks.Apply(source.Namespace), masks.Apply(source.Name), fields, origin)
+            states.Add(new(source.Resource, masks.Apply(source.Namespace), masks.Apply(source.Name), new(fields), origin)
             {
                 EndedPhases = source.IsCustom ? await revisions.EndedPhasesAsync(source, writes, cancellationToken) : null,
-                Identity = origins is null ? null : ObjectIdentity.Of(source),
+                Identity = origins is null ? null : IdentityOf(source),
                 Rewrites = rewrites,
             });
         }
@@ -118,6 +72,15 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
         }
 
         return objects;
+    }
+
+    private static ObjectIdentity IdentityOf(SourceObject source)
+    {
+        var metadata = source.Document["metadata"];
+        var owners = metadata?["ownerReferences"] as JsonArray ?? [];
+        var owner = owners.FirstOrDefault(reference => (bool?)reference?["controller"] == true)
+            ?? owners.FirstOrDefault(reference => (string?)reference?["kind"] == "Pod");
+        return new($"{metadata?["uid"]}", source.Name, owner?["uid"]?.ToString());
     }
 
     /// <summary>The schemas of definitions are not compared, and are often larger than everything else together.</summary>

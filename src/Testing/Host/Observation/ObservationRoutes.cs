@@ -1,5 +1,6 @@
 using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Observation;
 

@@ -3,6 +3,7 @@ using Grpc.Core;
 using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Observation;
 

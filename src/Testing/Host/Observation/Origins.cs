@@ -1,20 +1,11 @@
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Observation;
-
-/// <summary>What takes the place of a UID when objects of two clusters are compared.</summary>
-/// <param name="Step">How many steps the scenario had taken when the object was created.</param>
-/// <param name="Predecessors">How many older objects of this name are gone, among those that the operator has created or deleted.
-/// Generated names count as one.</param>
-/// <param name="Replaced">How many of those were deleted before this one was created.</param>
-internal sealed record Origin(int Step, int Predecessors, int Replaced);
 
 /// <summary>Finds the origins of objects in the journal.</summary>
 internal sealed class Origins
 {
-    /// <summary>The path by which an <see cref="IgnoreRule"/> names an origin.</summary>
-    public const string Path = "metadata.uid";
-
     private readonly Dictionary<ObjectName, Life> _latest = [];
     private readonly List<Life> _lives = [];
     private readonly ILookup<ObjectName, Life> _gone;

@@ -1,37 +1,9 @@
 using System.Diagnostics;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Observation;
-
-/// <summary>Times are those of a <see cref="PatientClock"/>.</summary>
-internal sealed record RestRequest
-{
-    /// <summary>For how long nothing must happen.</summary>
-    public double QuietSeconds { get; set; } = 1;
-
-    public double TimeoutSeconds { get; set; } = 60;
-
-    /// <summary>Gives up after so many writes, without waiting for the timeout.</summary>
-    public int? MaxWrites { get; set; }
-
-    /// <summary>A user that must have an open watch. Until then it is taken to be starting.</summary>
-    public string? Watcher { get; set; }
-
-    /// <summary>Objects whose writes do not count. See <see cref="IgnoreRule"/>; rules with a path have no effect here.</summary>
-    public IReadOnlyList<string> Ignore { get; set; } = [];
-}
-
-/// <param name="Sequence">That of the last write in the journal that has changed something, apart from heartbeats.</param>
-/// <param name="Message">What keeps the cluster busy.</param>
-internal sealed record RestResult(bool AtRest, long Sequence, string? Message = null)
-{
-    /// <summary>Counts each <see cref="JournalEntry.Periodic"/> write during the wait. Null if there was none.</summary>
-    public Dictionary<string, int>? Repeats { get; init; }
-
-    /// <summary>For how long a request was in flight, in real time.</summary>
-    public double BusySeconds { get; init; }
-}
 
 /// <summary>Waits until, for a quiet period, no write changes anything, no refused write is being retried, and no request is in flight.
 /// </summary>
@@ -52,8 +24,8 @@ internal sealed class RestWait
     private readonly List<IgnoreRule> _ignored;
     private readonly PatientClock _clock = new();
     private readonly Dictionary<(string User, string Resource), TimeSpan> _refusals = [];
-    private readonly Dictionary<string, int> _writers = [];
-    private readonly Dictionary<string, int> _repeats = [];
+    private readonly Dictionary<RepeatedWrite, int> _writers = [];
+    private readonly Dictionary<RepeatedWrite, int> _repeats = [];
     private readonly TimeSpan _quiet;
     private TimeSpan _end;
     private TimeSpan _busy;
@@ -93,9 +65,9 @@ internal sealed class RestWait
 
             // A request in flight delays the end but does not restart the period, or a client that polls would prevent rest.
             if (_clock.Now >= _end && !isInFlight)
-                return new(true, _lastChange) { Repeats = _repeats.Count > 0 ? _repeats : null, BusySeconds = _busy.TotalSeconds };
+                return new(true, _lastChange) { Repeats = Counted(_repeats), BusySeconds = _busy.TotalSeconds };
             if (_clock.Now.TotalSeconds >= _request.TimeoutSeconds || _writes >= _request.MaxWrites)
-                return new(false, _lastChange, Explain(isStarting));
+                return Explain(isStarting);
         }
     }
 
@@ -119,11 +91,12 @@ internal sealed class RestWait
         _writes++;
     }
 
-    private static void Count(Dictionary<string, int> writers, JournalEntry write)
+    private static void Count(Dictionary<RepeatedWrite, int> writers, JournalEntry write)
     {
         var resource = write.Subresource.Length == 0 ? write.Resource : $"{write.Resource}/{write.Subresource}";
         var name = write.GeneratedName ? "with generated names" : $"{write.Namespace}/{write.Name}".TrimStart('/');
-        var writer = $"{write.User}: {write.Verb} {resource} {name}{(write.Changed ? "" : $", refused with {write.Code} {write.Reason}")}";
+        var refusal = write.Changed ? "" : $", refused with {write.Code} {write.Reason}";
+        var writer = new RepeatedWrite(write.User, write.Verb, $"{resource} {name}{refusal}");
         if (writers.Count < RequestJournal.MaxWrites || writers.ContainsKey(writer))
             writers[writer] = writers.GetValueOrDefault(writer) + 1;
     }
@@ -146,9 +119,17 @@ internal sealed class RestWait
     /// <summary>Clients take "not found" and "already exists" as answers, and try again after other errors.</summary>
     private static bool IsRetried(JournalEntry write) => write is { Code: 0 or (>= 400 and not 404), Reason: not "AlreadyExists" };
 
-    private string Explain(bool isStarting) => _writers.Count > 0
-        ? "these writes go on:" + string.Concat(_writers.OrderByDescending(writer => writer.Value).Take(MaxWritersShown)
-            .Select(writer => $"\n  {writer.Key} ({(writer.Value == 1 ? "once" : $"{writer.Value} times")})"))
-        : isStarting || _clock.Now < _end ? $"{_request.Watcher} has no watch that stays open"
-        : "a request is still in flight";
+    /// <returns>Null if there are none.</returns>
+    private static List<RepeatedWrite>? Counted(Dictionary<RepeatedWrite, int> writers) =>
+        writers.Count == 0 ? null : [.. writers.Select(writer => writer.Key with { Times = writer.Value })];
+
+    private RestResult Explain(bool isStarting)
+    {
+        var writes = Counted(_writers)?.OrderByDescending(write => write.Times).Take(MaxWritersShown).ToList();
+        if (writes is not null)
+            return new(false, _lastChange, RepeatedWrite.Describe(writes)) { Writes = writes };
+
+        var lacksWatch = isStarting || _clock.Now < _end;
+        return new(false, _lastChange, lacksWatch ? $"{_request.Watcher} has no watch that stays open" : "a request is still in flight");
+    }
 }

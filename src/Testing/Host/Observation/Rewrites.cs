@@ -1,15 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Observation;
-
-/// <summary>A field that has lost its first value, and has another or none now.</summary>
-/// <param name="Path">Without the indexes of lists.</param>
-/// <param name="IsMasked">Whether a value was replaced that the comparison of runs masks, such as an address.</param>
-/// <param name="Before">Null for a Secret, a certificate or a key.</param>
-/// <param name="IsRemoved">Whether the field is now empty or missing instead.</param>
-internal sealed record Rewrite(string Path, bool IsMasked, string? Before, string? After, bool IsRemoved = false);
 
 /// <summary>Compares an object with its own past, so it sees the values that cannot be compared between runs. Thread-safe.</summary>
 internal sealed partial class Rewrites(OldRevisions revisions)

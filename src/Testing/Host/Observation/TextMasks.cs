@@ -6,6 +6,7 @@ using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
 namespace MiniKube.Testing.Host.Observation;

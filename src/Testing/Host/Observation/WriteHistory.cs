@@ -2,16 +2,9 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Observation;
-
-internal sealed record FieldChange(string Path, string? Before, string? After);
-
-/// <param name="Name">The namespace and the name, without what is generated.</param>
-internal sealed record WriteEffect(long Sequence, string Name, List<FieldChange> Changes);
-
-/// <param name="Secrets">All values that Secrets have had, in Base64, so that a report can hide them.</param>
-internal sealed record History(List<WriteEffect> Items, HashSet<string> Secrets);
 
 /// <summary>Reads from the store's old revisions what each write of the journal has changed.</summary>
 internal sealed class WriteHistory(StorageParts storage, RequestJournal journal, ClusterState state)

@@ -20,6 +20,7 @@ using MiniKube.Testing.Host.Clusters;
 using MiniKube.Testing.Host.Credentials;
 using MiniKube.Testing.Host.Observation;
 using MiniKube.Testing.Host.Simulation;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Rehearsing;
 

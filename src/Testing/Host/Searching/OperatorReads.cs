@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Testing.Host.Faults;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Searching;
 

@@ -6,12 +6,9 @@ using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Faults;
 using MiniKube.Testing.Host.Journal;
 using MiniKube.Testing.Host.Observation;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Searching;
-
-/// <param name="IsDown">Whether the operator is stopped, or not yet ready.</param>
-/// <param name="DeadWebhooks">The URLs of webhooks that have been called, and have never answered.</param>
-internal sealed record OperatorState(string User, bool IsDown, IReadOnlyList<string> DeadWebhooks);
 
 /// <summary>With <c>PUT /testing/operator</c>, a search tells the cluster of a run about its operator. From then on, the operator's writes
 /// have a <see cref="WriteContent"/>, and calls of webhooks go through <see cref="WebhookRetries"/>. <c>GET</c> returns the operator's

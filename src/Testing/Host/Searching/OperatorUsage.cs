@@ -1,18 +1,9 @@
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Searching;
-
-/// <param name="Resource">With its subresource, as in a role: <c>pods/exec</c>.</param>
-internal sealed record Permission(string Verb, string Group, string Resource, string Namespace);
-
-/// <summary>A request for a pod that only a real container could answer.</summary>
-/// <param name="Pod">Its namespace and name.</param>
-/// <param name="Command">Empty unless the subresource is <c>exec</c>.</param>
-internal sealed record PodRefusal(string Subresource, string Pod, string Command);
-
-internal sealed record UsageReport(List<Permission> Permissions, List<PodRefusal> Refusals);
 
 /// <summary>Records which permissions an operator uses, and which of its requests the simulator refuses. Thread-safe.</summary>
 internal sealed class OperatorUsage

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Testing.Host.Faults;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Searching;
 

@@ -12,18 +12,12 @@ using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Testing.Host.Api;
 using MiniKube.Testing.Host.Clusters;
 using MiniKube.Testing.Host.Tuning;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Serving;
 
-/// <summary>How to reach a cluster as its administrator. The last three members are in PEM.</summary>
-/// <param name="Folder">Is deleted with the cluster. The client may put files there.</param>
-internal sealed record ClusterAccess(string Id, string Server, string Folder, string KubeconfigPath, string CertificateAuthority,
-    string ClientCertificate, string ClientKey);
-
-internal sealed record LogLines(IReadOnlyList<string> Lines);
-
 /// <summary>The socket of a host: HTTP on loopback, with a bearer token. Errors are <c>{"message": …}</c>.
-/// <c>POST /clusters</c> takes <see cref="ClusterSettings"/>, and returns <see cref="ClusterAccess"/> when the cluster is ready.
+/// <c>POST /clusters</c> takes a <see cref="ClusterRequest"/>, and returns <see cref="ClusterAccess"/> when the cluster is ready.
 /// <c>POST /clusters/ID/objects</c> takes a <see cref="CopyRequest"/>.
 /// <c>GET /clusters/ID/log</c> returns its last lines, and <c>DELETE /clusters/ID</c> stops it.</summary>
 internal sealed class ControlServer : IAsyncDisposable
@@ -41,7 +35,7 @@ internal sealed class ControlServer : IAsyncDisposable
         _app.Run(HandleAsync);
     }
 
-    public static TestingJson Json { get; } = new(ControlBodies.Default);
+    private static TestingJson Json => ClusterParts.Json;
 
     public string Address => _app.Urls.Single();
 
@@ -91,7 +85,7 @@ internal sealed class ControlServer : IAsyncDisposable
                 var request = await Json.ReadAsync<CopyRequest>(http);
                 var isCopied = _clusters.Find(request.From) is { } source
                     && await served.Cluster.Copies.TryCopyAsync(source.Cluster.Copies, request, http.RequestAborted);
-                return new JsonObject { ["copied"] = isCopied };
+                return new CopyResult(isCopied);
             case ("DELETE", ["", "clusters", var id]):
                 await _clusters.StopAsync(id);
                 return new JsonObject();

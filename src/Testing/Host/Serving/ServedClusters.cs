@@ -40,7 +40,7 @@ internal sealed class ServedClusters : IAsyncDisposable
 
     public async Task<ServedCluster> StartAsync(ClusterSettings settings, CancellationToken cancellationToken)
     {
-        var kind = JsonSerializer.Serialize(settings, ControlServer.Json.Of<ClusterSettings>());
+        var kind = JsonSerializer.Serialize(settings, ClusterParts.Json.Of<ClusterSettings>());
         settings = settings with
         {
             IsTemporary = true,

@@ -8,9 +8,6 @@ using MiniKube.Testing.Host.Api;
 
 namespace MiniKube.Testing.Host.Simulation;
 
-/// <summary>A file of rules inside JSON, for the library, which sends nothing else.</summary>
-internal sealed record PodRuleFile(string Text);
-
 /// <summary>Reads rules from YAML or JSON, one from each document.</summary>
 internal static class PodRuleFiles
 {

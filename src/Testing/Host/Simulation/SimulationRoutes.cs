@@ -7,14 +7,11 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Node.Simulator.Behaviors;
 using MiniKube.Node.Simulator.Running;
 using MiniKube.Testing.Host.Api;
+using MiniKube.Testing.Protocol;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
+using SimulatorRule = MiniKube.Node.Simulator.Behaviors.PodRule;
 
 namespace MiniKube.Testing.Host.Simulation;
-
-internal sealed record NewNodeRequest(string Name, IReadOnlyDictionary<string, string>? Labels = null);
-
-/// <param name="Gpu">The index of the GPU that fails or recovers; null for the whole node.</param>
-internal sealed record NodeStateRequest(bool Dead, int? Gpu = null);
 
 /// <summary><c>POST</c> and <c>GET /testing/pod-rules</c>, and <c>DELETE /testing/pod-rules/ID</c>. <c>POST /testing/nodes</c> adds a node,
 /// and <c>PUT /testing/nodes/NAME</c> kills or revives one, or a GPU. The last two return when the simulator has acted.</summary>
@@ -29,7 +26,7 @@ internal sealed class SimulationRoutes(ClusterSimulation simulation, KubeClient 
         api.Map("POST", "pod-rules", AddRulesAsync);
         api.Map("GET", "pod-rules", (_, id) => id.Length > 0
             ? throw ApiErrors.MethodNotAllowed()
-            : Task.FromResult<object>(new ItemList<PodRule>(Control.Rules.All)));
+            : Task.FromResult<object>(new ItemList<SimulatorRule>(Control.Rules.All)));
         api.Map("DELETE", "pod-rules", (_, id) =>
             Task.FromResult<object>(Control.Rules.Remove(id) ?? throw ApiErrors.NotFound(new GroupResource("", "pod-rules"), id)));
         api.Map("POST", "nodes", AddNodeAsync);
@@ -43,7 +40,7 @@ internal sealed class SimulationRoutes(ClusterSimulation simulation, KubeClient 
         using var body = new StreamReader(http.Request.Body, leaveOpen: true);
         var text = rest == "file" ? (await json.ReadAsync<PodRuleFile>(http)).Text : await body.ReadToEndAsync(http.RequestAborted);
         var rules = PodRuleFiles.Read(text, json).ConvertAll(Control.Rules.Add);
-        return rules is [var only] ? only : new ItemList<PodRule>(rules);
+        return rules is [var only] ? only : new ItemList<SimulatorRule>(rules);
     }
 
     private async Task<object> AddNodeAsync(Exchange exchange, string rest)

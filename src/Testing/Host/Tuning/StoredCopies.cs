@@ -1,12 +1,9 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
 using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Tuning;
-
-/// <summary>Names a built-in object as it was at a revision.</summary>
-/// <param name="From">The ID of the cluster that has it.</param>
-internal sealed record CopyRequest(string From, string ApiVersion, string Kind, string Namespace, string Name, long Revision);
 
 /// <summary>Copies objects from the store of one cluster to that of another, without decoding and validating them again. Applying a large
 /// definition costs about as much as starting a cluster.</summary>

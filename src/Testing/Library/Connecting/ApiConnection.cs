@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Security;
@@ -59,6 +60,14 @@ internal sealed class ApiConnection : IDisposable
         return Json.Parse(await response.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false));
     }
 
+    /// <summary>Reads a record from one of the host's own routes.</summary>
+    public async Task<T> GetAsync<T>(string path, CancellationToken cancellationToken) =>
+        (await SendAsync(HttpMethod.Get, path, null, cancellationToken).ConfigureAwait(false)).As<T>();
+
+    /// <summary>Sends a record to one of the host's own routes, and reads another.</summary>
+    public async Task<T> PostAsync<T>(string path, object request, CancellationToken cancellationToken) =>
+        (await SendAsync(HttpMethod.Post, path, Json.From(request), cancellationToken).ConfigureAwait(false)).As<T>();
+
     /// <summary>The events of a watch. They end without an error if the connection breaks.</summary>
     public IAsyncEnumerable<JsonNode> WatchAsync(string path, CancellationToken cancellationToken) =>
         StreamAsync(HttpMethod.Get, path, null, cancellationToken);
@@ -95,7 +104,7 @@ internal sealed class ApiConnection : IDisposable
     private async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, HttpCompletionOption until,
         CancellationToken cancellationToken)
     {
-        ObjectDisposedException.ThrowIf(_isDisposed, typeof(TestCluster));
+        ThrowIfDisposed();
         try
         {
             var response = await _http.SendAsync(request, until, cancellationToken).ConfigureAwait(false);
@@ -106,10 +115,18 @@ internal sealed class ApiConnection : IDisposable
         catch (Exception e) when (e is HttpRequestException or SocketException or IOException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            ObjectDisposedException.ThrowIf(_isDisposed, typeof(TestCluster));
+            ThrowIfDisposed();
             var reason = await _explain().ConfigureAwait(false);
             throw new TestClusterException($"{request.Method} {request.RequestUri} failed: {e.Message}\n{reason}", e);
         }
+    }
+
+    /// <summary>The error names the type that users know.</summary>
+    [SuppressMessage("Maintainability", "CA1513", Justification = "ThrowIf needs the type, which is in a higher layer.")]
+    private void ThrowIfDisposed()
+    {
+        if (_isDisposed)
+            throw new ObjectDisposedException("MiniKube.Testing.TestCluster");
     }
 
     private static TestClusterException Refusal(HttpStatusCode code, string body)

@@ -13,6 +13,6 @@ internal static class Certificates
     {
         var certificate = X509Certificate2.CreateFromPem(pem, keyPem);
         if (!OperatingSystem.IsWindows()) return certificate;
-        using (certificate) return new X509Certificate2(certificate.Export(X509ContentType.Pkcs12));
+        using (certificate) return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
     }
 }

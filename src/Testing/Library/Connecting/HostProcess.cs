@@ -8,21 +8,22 @@ namespace MiniKube.Testing.Connecting;
 /// <summary>A running host. It ends when its standard input is closed, which the system does however this process ends.</summary>
 internal sealed class HostProcess
 {
-    private const int MaxErrorLines = 40, PermissionDenied = 13;
+    private const int PermissionDenied = 13;
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5), ExitDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
-    private static readonly object Gate = new();
+    private static readonly Lock Gate = new();
     private static Task<HostProcess>? _shared;
 
     private readonly Process _process;
-    private readonly Queue<string> _errors = new();
+    private readonly LastLines _output = new();
+    private readonly TaskCompletionSource<JsonNode?> _greeting = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Task _reading;
 
     private HostProcess(string program)
     {
-        _process = Process.Start(HostProgram.Command(program))!;
-        _process.ErrorDataReceived += (_, line) => Remember(line.Data);
-        _process.BeginErrorReadLine();
+        _process = Process.Start(HostProgram.Command(program, "serve"))!;
+        _reading = ReadOutputAsync();
     }
 
     /// <summary>Starts and stops clusters.</summary>
@@ -98,13 +99,14 @@ internal sealed class HostProcess
         }
     }
 
-    /// <summary>Whether the host still runs, and the end of its standard error.</summary>
+    /// <summary>Whether the host still runs, and the end of its output.</summary>
     public async Task<string> ExplainAsync()
     {
         // Its sockets close a moment before it has exited.
-        await _process.WaitForExitAsync().WaitAsync(ExitDelay).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var ended = Task.WhenAll(_process.WaitForExitAsync(), _reading);
+        await ended.WaitAsync(ExitDelay).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var state = HasExited ? $"The host has exited with code {_process.ExitCode}." : $"The host is running as process {Id}.";
-        lock (_errors) return string.Join('\n', _errors.Prepend(state));
+        return _output.Below(state);
     }
 
     public static async Task<HostProcess> KeepOrStartAsync(Task<HostProcess>? last)
@@ -113,19 +115,12 @@ internal sealed class HostProcess
         return await Task.Run(() => StartAsync(HostProgram.Find())).ConfigureAwait(false);
     }
 
-    /// <summary>Reads the first line of the host's output, which has its address.</summary>
+    /// <summary>Waits for the first line of the host's output, which has its address.</summary>
     private async Task<HostProcess> ConnectAsync(string program)
     {
-        var greeting = new TaskCompletionSource<JsonNode?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _process.OutputDataReceived += (_, line) =>
-        {
-            if (line.Data is null) greeting.TrySetResult(null);
-            else if (Greeting(line.Data) is not { } found || !greeting.TrySetResult(found)) Remember(line.Data);
-        };
-        _process.BeginOutputReadLine();
         using var timeout = new CancellationTokenSource(StartTimeout);
-        using var giveUp = timeout.Token.Register(() => greeting.TrySetResult(null));
-        if (await greeting.Task.ConfigureAwait(false) is { } access)
+        using var giveUp = timeout.Token.Register(() => _greeting.TrySetResult(null));
+        if (await _greeting.Task.ConfigureAwait(false) is { } access)
         {
             Control = ApiConnection.WithToken(new Uri(access.Text("address")), access.Text("token"), ExplainAsync);
             return this;
@@ -149,13 +144,17 @@ internal sealed class HostProcess
         }
     }
 
-    private void Remember(string? line)
+    private async Task ReadOutputAsync()
     {
-        if (line is null) return;
-        lock (_errors)
+        await foreach (var line in _process.ReadAllLinesAsync().ConfigureAwait(false))
         {
-            if (_errors.Count == MaxErrorLines) _errors.Dequeue();
-            _errors.Enqueue(line);
+            var greeting = line.StandardError || _greeting.Task.IsCompleted ? null : Greeting(line.Content);
+            if (greeting is null)
+                _output.Add(line.Content);
+            else
+                _greeting.TrySetResult(greeting);
         }
+
+        _greeting.TrySetResult(null);
     }
 }

@@ -58,10 +58,11 @@ internal static class HostProgram
         Path.GetFullPath(Path.Combine(program, "..", "..", "portable", $"{Name}.dll")) is var portable
         && !IsAssembly(program) && File.Exists(portable) ? portable : null;
 
-    public static ProcessStartInfo Command(string program)
+    /// <summary>Describes the start of a host whose standard streams are redirected.</summary>
+    public static ProcessStartInfo Command(string program, params string[] arguments)
     {
         var dotnet = Path.Combine(DotnetRoot, OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet");
-        var command = IsAssembly(program) ? new ProcessStartInfo(dotnet, [program, "serve"]) : new ProcessStartInfo(program, ["serve"]);
+        var command = IsAssembly(program) ? new ProcessStartInfo(dotnet, [program, .. arguments]) : new(program, arguments);
         command.RedirectStandardInput = command.RedirectStandardOutput = command.RedirectStandardError = command.CreateNoWindow = true;
         foreach (var name in command.Environment.Keys.Where(IsForeign).ToList()) command.Environment.Remove(name);
         // The sockets for debuggers would be left behind if the host were killed.
@@ -84,7 +85,7 @@ internal static class HostProgram
     {
         var copy = Path.Combine(folder, Path.GetFileName(program));
         // The copy is written by another process. If this one had it open, a child that another thread starts would keep it busy.
-        using (var writer = Process.Start("/bin/sh", ["-c", "cat \"$0\" >\"$1\"", program, copy])) writer.WaitForExit();
+        Process.Run("/bin/sh", ["-c", "cat \"$0\" >\"$1\"", program, copy]);
         File.SetUnixFileMode(copy, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         if (File.Exists($"{program}.dll")) File.CreateSymbolicLink($"{copy}.dll", $"{program}.dll");
         return copy;

@@ -1,5 +1,4 @@
 using System.Net;
-using MiniKube.Testing.Exploring;
 
 namespace MiniKube.Testing;
 
@@ -16,7 +15,4 @@ public sealed class TestClusterException : Exception
 
     /// <summary>The reason that the API server gave, such as <c>NotFound</c> or <c>Invalid</c>; otherwise null.</summary>
     public string? Reason { get; internal init; }
-
-    /// <summary>The run after which a search could not go on.</summary>
-    internal RunRecord? Run { get; init; }
 }

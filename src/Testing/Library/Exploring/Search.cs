@@ -1,91 +1,98 @@
-using MiniKube.Testing.Exploring.Runs;
+using MiniKube.Testing.Evidence;
+using MiniKube.Testing.Findings;
+using MiniKube.Testing.Inputs;
+using MiniKube.Testing.Local;
+using MiniKube.Testing.Planning;
+using MiniKube.Testing.Reporting;
+using MiniKube.Testing.Runs;
 
 namespace MiniKube.Testing.Exploring;
 
-/// <summary>A fault, and its latest run.</summary>
-/// <param name="Outcome">Null until a run has ended.</param>
-internal sealed record Attempt(Trial Trial, Outcome? Outcome);
-
-/// <summary>One call of <see cref="TestCluster.ExploreAsync"/>.</summary>
-internal sealed partial class Search(Experiment experiment)
+/// <summary>One search for the bugs of an operator. <see cref="RunAsync"/> tells the whole story.</summary>
+internal sealed class Search
 {
-    /// <summary>How often a fault that did not fire is tried again.</summary>
-    private const int Retries = 2;
+    /// <summary>The number of further runs without faults that tell a difference from noise.</summary>
+    private const int Controls = 2;
 
-    /// <summary>A shard with so few faults may by chance have only those that never fire.</summary>
-    private const int MaxIdleShard = 2;
+    private readonly TestOperator _operator;
+    private readonly ExploreOptions _options;
+    private readonly SearchListener _listener;
+    private readonly SecretValues _secrets;
+    private readonly RunPool _pool;
 
-    private readonly RunPool _pool = new(experiment.Options);
-    private Experiment _experiment = experiment;
-    private Attempt[] _runs = [];
-    private Outcome? _reference;
-    private TrialPlan? _plan;
+    /// <summary>Null until the runs without faults have ended.</summary>
+    private volatile SearchState? _state;
 
-    private ExploreOptions Options => _experiment.Options;
+    /// <param name="secrets">The values to hide in reports. The search adds those of its runs.</param>
+    /// <exception cref="ArgumentException">An option is not valid.</exception>
+    public Search(SearchSubject subject, ExploreOptions options, SearchListener listener, SecretValues secrets)
+    {
+        options.Validate();
+        if (options.User is not null && subject.Operator.Program is not null)
+            throw new ArgumentException("A local program has the service account of its pod, so User cannot be set.", nameof(options));
 
-    private List<Attempt> Suspects => [.. _runs.Where(run => HasFailed(run) && !IsAccepted(run))];
+        _operator = subject.Operator;
+        _options = options;
+        _listener = listener;
+        _secrets = secrets;
+        _pool = new RunPool(new Runner(subject, secrets, listener.Waits), listener, secrets);
+    }
 
+    /// <summary>The result so far. It can be read while the search runs, and after it has thrown.</summary>
+    public ExploreResult Result => _state is { } state ? new ResultBuilder(state, _secrets).Build() : new();
+
+    /// <exception cref="SearchException">The operator or the scenario does not work even without faults, or no fault fires.</exception>
+    /// <exception cref="TestClusterException">The options leave no fault, or MiniKube cannot finish a run.</exception>
     public async Task<ExploreResult> RunAsync(CancellationToken cancellationToken)
     {
-        LimitParallelism();
-        Options.Began?.Invoke(() => ResultOf(null, []));
-        var (reference, second) = await RecordAsync(cancellationToken);
+        var options = LimitParallelism(_options);
 
-        // If an upgrade breaks the cluster by itself, there is no state to compare faults with.
-        if (reference.Failure is not null) return ResultOf([], []);
-        _plan = new TrialPlan(reference, second);
-        Resume(FaultChoice.Select([.. _plan.All()], Options));
-        if (_runs.Count(run => run.Outcome is null) >= MinTrialsForKeys) await AdoptKeysAsync(reference, cancellationToken);
-        await TryAsync(cancellationToken);
-        var controls = Suspects.Count > 0 ? await RunControlsAsync(cancellationToken) : [];
-        return ResultOf(await FindingsAsync(Suspects, cancellationToken), controls);
-    }
-
-    private void LimitParallelism()
-    {
-        if (Options.Parallelism == 1 || _experiment.Operator.WhyOneAtATime() is not { } reason) return;
-        (Options.Notice ?? Options.Log)?.Invoke(reason);
-        _experiment = _experiment with { Options = Options with { Parallelism = 1 } };
-    }
-
-    private void Resume(List<Trial> trials)
-    {
-        _runs = [.. trials.Select(trial => new Attempt(trial, Options.Passed.GetValueOrDefault(trial.Key)?.ToOutcome()))];
-        if (_runs.Count(run => run.Outcome is not null) is > 0 and var passed)
-            Options.Notice?.Invoke($"Not repeating {Report.Count(passed, "fault")} that passed in an earlier search.");
-    }
-
-    /// <summary>Runs each trial, and again if its fault did not fire. The last attempt finds its write by number instead of content.
-    /// </summary>
-    /// <exception cref="TestClusterException">No fault fires.</exception>
-    private async Task TryAsync(CancellationToken cancellationToken)
-    {
-        for (var retry = 0; retry <= Retries; retry++)
+        // 1. Run the scenario twice without faults, to learn what a right run looks like.
+        var baseline = await new BaselineRecorder(_pool).RecordAsync(options, cancellationToken);
+        _state = new SearchState(baseline.Experiment, baseline.Reference, UpgradeVerdict.Of(baseline));
+        if (baseline.Reference.Failure is not null)
         {
-            var open = Enumerable.Range(0, _runs.Length).Where(i => _runs[i].Outcome?.Fired != true).ToList();
-            var trials = open.ConvertAll(i => retry == Retries ? _runs[i].Trial.ByNumber() : _runs[i].Trial);
-            await _pool.RunAllAsync(retry == 0 ? SearchPhase.Searching : SearchPhase.Retrying, _experiment, trials, (i, outcome) =>
-            {
-                if (outcome.Fired && FailureOf(outcome) is null)
-                    Options.Passing?.Invoke(PassedRun.Of(_runs[open[i]].Trial, outcome, _reference!));
-                _runs[open[i]] = new(trials[i], outcome);
-            }, cancellationToken);
+            // The upgrade breaks the cluster by itself, so there is no state to compare other runs with.
+            _state = _state with { Confirmed = [] };
+            return Result;
         }
 
-        var isSmallShard = Options.Shard?.Count > 1 && _runs.Length <= MaxIdleShard;
-        if (_runs is [] || isSmallShard || Array.Exists(_runs, run => run.Outcome!.Fired)) return;
-        var selected = Options.Selectors.Any() ? $" that {Options.Wording.Option(nameof(Options.Only))} selects" : "";
-        throw _runs[0].Outcome!.Error($"No fault{selected} has fired in {Report.Count(Retries + 1, "attempt")}, so nothing was tested:\n  "
-            + string.Join("\n  ", _runs.Select(run => run.Trial.Name).Concat(FailuresBeforeFaults())));
+        baseline.RequireAlike();
+
+        // 2. Plan faults at the writes and reads of those runs.
+        var plan = SearchPlan.For(baseline, options);
+        _state = _state with { Attempts = plan.Attempts, NotApplied = plan.NotApplied };
+        foreach (var notice in plan.Notices)
+            _listener.Notice?.Invoke(notice);
+
+        // 3. Run the scenario once with each fault. A run that ends differently is a suspect.
+        _state = await new TrialRunner(_pool, _listener).RunAllAsync(_state, latest => _state = latest, cancellationToken);
+
+        // 4. If there are suspects, run without faults again. What differs there too is noise.
+        if (_state.Suspects.Count > 0)
+        {
+            var noFaults = new Trial?[Controls];
+            var controls = await _pool.RunAllAsync(SearchPhase.Controlling, _state.Experiment, noFaults, null, cancellationToken);
+            _state = _state.WithControls(controls);
+        }
+
+        // 5. Repeat the remaining suspects with more patience. Those that fail again are the findings.
+        var findings = await new Confirmation(_pool).RunAsync(_state.Experiment, _state.Suspects, cancellationToken);
+        _state = _state with { Confirmed = findings };
+        return Result;
     }
 
-    private IEnumerable<string> FailuresBeforeFaults() => _runs.Where(run => run is { Outcome.Fired: false, Trial.Spans: null })
-        .Select(run => FailureOf(run.Outcome!)?.Problem).OfType<string>().Distinct();
+    /// <summary>Lets only one operator run at a time if several would need the same ports.</summary>
+    private ExploreOptions LimitParallelism(ExploreOptions options)
+    {
+        if (options.Parallelism == 1 || _operator.Program is null)
+            return options;
 
-    private Failure? FailureOf(Outcome run) => _experiment.FailureOf(run);
+        var reason = LocalPod.WhyOneAtATime(_operator.Program);
+        if (reason is null)
+            return options;
 
-    /// <summary>An accepted run is not repeated. So only the runs with other faults or other damage can confirm a new finding.</summary>
-    private bool IsAccepted(Attempt run) => run.Outcome is { Fired: true } outcome && _experiment.IsAccepted(run.Trial, outcome);
-
-    private bool HasFailed(Attempt run) => run.Outcome is { Fired: true } outcome && FailureOf(outcome) is not null;
+        _listener.Notice?.Invoke(reason);
+        return options with { Parallelism = 1 };
+    }
 }

@@ -1,74 +1,88 @@
-using System.Collections.Immutable;
 using System.Globalization;
+using System.Numerics;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
+using MiniKube.Testing.Connecting;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Faults;
 
-/// <summary>The two forms of a fault: arguments as a POSIX shell reads them, and JSON, whose members are the flags in camel case.
-/// </summary>
+/// <summary>A fault as arguments for a POSIX shell. The flags are the members of <see cref="FaultSpec"/>, in their order.</summary>
 internal static partial class FaultText
 {
     public static readonly string[] Kinds =
         ["lag", "rewind", "expire", "silence", "lose-response", "hold-response", "conflict", "throttle", "unavailable", "crash"];
 
-    /// <summary>In the order in which they are written.</summary>
-    public static readonly string[] Flags =
-    [
-        "user-agent", "resource", "namespace", "name", "verbs", "delay", "revision", "retry-after", "touch", "times", "duration",
-        "at-write", "at-user", "at-verb", "at-resource", "at-namespace", "at-name", "only-changes",
-    ];
+    /// <summary>The members that are not flags. Only the search sets the last three.</summary>
+    private static readonly string[] OtherMembers = ["kind", "user", "allowUnserved", "content", "atContent"];
+
+    private static readonly Dictionary<string, JsonPropertyInfo> Flags = ProtocolJson.Default.FaultSpec.Properties
+        .Where(member => !OtherMembers.Contains(member.Name)).ToDictionary(member => FlagOf(member.Name), StringComparer.Ordinal);
 
     /// <summary>A duration as Go writes it.</summary>
     public static string? Of(TimeSpan? duration) => duration is not { } d ? null
         : d.Ticks % TimeSpan.TicksPerSecond == 0 ? FormattableString.Invariant($"{d.Ticks / TimeSpan.TicksPerSecond}s")
         : FormattableString.Invariant($"{d.TotalMilliseconds:0.####}ms");
 
-    public static string Format(string kind, ImmutableDictionary<string, string> flags) => string.Join(' ',
-        Flags.Where(flags.ContainsKey).Select(flag => IsSwitch(flag) ? $"--{flag}" : $"--{flag}={Quote(flags[flag])}").Prepend(kind));
+    public static string Format(FaultSpec spec)
+    {
+        var members = Json.From(spec).AsObject().Where(member => !OtherMembers.Contains(member.Key));
+        return string.Join(' ', members.Select(member => Format(FlagOf(member.Key), member.Value!)).Prepend(spec.Kind));
+    }
 
-    public static (string Kind, ImmutableDictionary<string, string> Flags) Parse(string text)
+    /// <returns>A fault with an empty user.</returns>
+    public static FaultSpec Parse(string text)
     {
         var words = Split(text);
         if (!words.TryDequeue(out var kind) || !Kinds.Contains(kind))
             throw new FormatException($"unknown fault \"{kind}\"; the faults are {string.Join(", ", Kinds)}");
-        var flags = ImmutableDictionary<string, string>.Empty;
+
+        var json = new JsonObject { ["kind"] = kind, ["user"] = "" };
         while (words.TryDequeue(out var word))
         {
             var parts = word.Split('=', 2);
-            var flag = Array.Find(Flags, known => parts[0] == $"--{known}") ?? throw new FormatException($"unknown flag: {parts[0]}");
-            if (IsSwitch(flag) && parts.Length == 2) throw new FormatException($"--{flag} takes no value");
-            var value = IsSwitch(flag) ? "true" : parts.Length == 2 ? parts[1] : words.TryDequeue(out var next) ? next : "";
-            if (value.Length == 0) throw new FormatException($"flag needs an argument: --{flag}");
-            if (IsNumber(flag)) _ = Number(flag, value);
-            flags = flags.SetItem(flag, value);
+            var member = Flags.GetValueOrDefault(parts[0]) ?? throw new FormatException($"unknown flag: {parts[0]}");
+            if (member.PropertyType == typeof(bool?))
+            {
+                json[member.Name] = parts.Length == 1 ? true : throw new FormatException($"{parts[0]} takes no value");
+                continue;
+            }
+
+            var value = parts.Length == 2 ? parts[1] : words.TryDequeue(out var next) ? next : "";
+            if (value.Length == 0)
+                throw new FormatException($"flag needs an argument: {parts[0]}");
+            json[member.Name] = ValueOf(parts[0], member.PropertyType, value);
         }
 
-        return (kind, flags);
+        return json.As<FaultSpec>();
     }
 
-    public static JsonObject ToJson(string kind, string user, ImmutableDictionary<string, string> flags)
-    {
-        var json = new JsonObject { ["kind"] = kind, ["user"] = user };
-        foreach (var (flag, value) in flags)
-        {
-            json[Hyphen().Replace(flag, match => match.Value[1..].ToUpperInvariant())] = IsNumber(flag) ? Number(flag, value)
-                : IsSwitch(flag) ? true
-                : flag == "verbs" ? new JsonArray([.. value.Split(',').Select(verb => (JsonNode)verb)])
-                : (JsonNode)value;
-        }
-
-        return json;
-    }
-
-    private static bool IsSwitch(string flag) => flag is "touch" or "only-changes";
-
-    private static bool IsNumber(string flag) => flag is "revision" or "times" or "at-write";
-
-    private static long Number(string flag, string value) =>
-        long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+    /// <param name="flag">As in <c>--revision</c>.</param>
+    public static T Number<T>(string flag, string value)
+        where T : struct, IBinaryInteger<T> =>
+        T.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new FormatException($"invalid argument \"{value}\" for --{flag}: not a number");
+            : throw new FormatException($"invalid argument \"{value}\" for {flag}: not a number");
+
+    private static string FlagOf(string member) => $"--{JsonNamingPolicy.KebabCaseLower.ConvertName(member)}";
+
+    private static string Format(string flag, JsonNode value) => value.GetValueKind() switch
+    {
+        JsonValueKind.True => flag,
+        JsonValueKind.Array => $"{flag}={Quote(string.Join(',', value.AsArray()))}",
+        _ => $"{flag}={Quote(value.ToString())}",
+    };
+
+    private static JsonNode ValueOf(string flag, Type type, string value)
+    {
+        if (type == typeof(int?))
+            return Number<int>(flag, value);
+        if (type == typeof(long?))
+            return Number<long>(flag, value);
+        return type == typeof(string) ? value : new JsonArray([.. value.Split(',').Select(item => (JsonNode)item)]);
+    }
 
     private static string Quote(string value) => value.All(c => char.IsAsciiLetterOrDigit(c) || "-_.,:/@+".Contains(c))
         ? value
@@ -80,7 +94,4 @@ internal static partial class FaultText
 
     [GeneratedRegex("""(?:'(?<part>[^']*)'|"(?<part>[^"]*)"|\\(?<part>.)|(?<part>[^\s'"\\]))+""")]
     private static partial Regex Word();
-
-    [GeneratedRegex("-.")]
-    private static partial Regex Hyphen();
 }

@@ -3,6 +3,8 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
+using MiniKube.Testing.Connecting;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Local;
 
@@ -13,15 +15,15 @@ internal sealed class AnswerProcess(LocalAnswer answer, string name) : IAsyncDis
     /// <summary>These lie below the ports of outgoing connections, which could take a free port before the program listens on it.</summary>
     private const int FirstPort = 20000, PortCount = 10000;
 
-    private const int MaxLinesInErrors = 40, ProbeMilliseconds = 40;
+    private const int ProbeMilliseconds = 40;
 
     private static readonly ConcurrentDictionary<int, bool> Reserved = new();
 
     private readonly CancellationTokenSource _end = new();
-    private readonly ConcurrentQueue<string> _lastLines = new();
+    private readonly LastLines _lastLines = new();
     private Task _running = Task.CompletedTask;
 
-    public AnswerTarget Target => answer.Parsed;
+    public AnswerRule Rule => answer.Rule with { LocalPort = Port };
 
     public string Name => name;
 
@@ -33,14 +35,10 @@ internal sealed class AnswerProcess(LocalAnswer answer, string name) : IAsyncDis
         CancellationToken cancellationToken)
     {
         var command = new ProcessStartInfo("/bin/sh", ["-c", answer.Command]) { WorkingDirectory = folder };
-        command.Environment.Remove("KUBERNETES_SERVICE_HOST");
-        command.Environment.Remove("KUBERNETES_SERVICE_PORT");
-        (command.Environment["PORT"], command.Environment["KUBECONFIG"]) = (Port.ToString(CultureInfo.InvariantCulture), kubeconfig);
-        PodCommand.Unbuffer(command);
-        _running = RunAsync(command, line =>
+        command.Environment["PORT"] = Port.ToString(CultureInfo.InvariantCulture);
+        _running = RunAsync(command, kubeconfig, line =>
         {
-            _lastLines.Enqueue(line);
-            if (_lastLines.Count > MaxLinesInErrors) _lastLines.TryDequeue(out _);
+            _lastLines.Add(line);
             output($"[answer {answer.Target}] {line}");
         });
         for (var clock = Stopwatch.StartNew(); !await ListensAsync(cancellationToken).ConfigureAwait(false);)
@@ -72,11 +70,10 @@ internal sealed class AnswerProcess(LocalAnswer answer, string name) : IAsyncDis
         throw new TestClusterException("This machine has no free port for the program of an answer.");
     }
 
-    private async Task RunAsync(ProcessStartInfo command, Action<string> output)
+    private async Task RunAsync(ProcessStartInfo command, string kubeconfig, Action<string> output)
     {
         await using var sandbox = new PlainSandbox();
-        var code = await sandbox.RunAsync(command, output, _end.Token).ConfigureAwait(false);
-        if (!_end.IsCancellationRequested) output(FormattableString.Invariant($"(exit code {code})"));
+        await ClientProcess.RunAsync(sandbox, command, kubeconfig, output, _end.Token).ConfigureAwait(false);
     }
 
     private async Task<bool> ListensAsync(CancellationToken cancellationToken)
@@ -85,6 +82,9 @@ internal sealed class AnswerProcess(LocalAnswer answer, string name) : IAsyncDis
         return probe is not null;
     }
 
-    private TestClusterException Failure(string problem) => new(string.Join("\n  ",
-        _lastLines.Prepend($"The program of {name} {problem}. {(_lastLines.IsEmpty ? "It printed nothing." : "The end of its output:")}")));
+    private TestClusterException Failure(string problem)
+    {
+        var title = $"The program of {name} {problem}. {(_lastLines.IsEmpty ? "It printed nothing." : "The end of its output:")}";
+        return new(_lastLines.Below(title, indent: "  "));
+    }
 }

@@ -1,16 +1,17 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Local;
 
-/// <summary>The calls that a <see cref="LocalAnswer"/> takes. The host's <c>AnswerRule</c> describes the members.</summary>
-internal sealed partial record AnswerTarget(string Kind, string Name, string Namespace, int Port)
+/// <summary>Reads which calls a <see cref="LocalAnswer"/> takes.</summary>
+internal static partial class AnswerTarget
 {
     public const string Form = "[service/|pod/]NAME[.NAMESPACE]:PORT with a port number, such as service/db:5432 or pod/db-*:5432";
 
     /// <summary>Also accepts a DNS name with <c>.svc</c>, as it appears in an operator's errors.</summary>
-    /// <returns>Null if the text is malformed.</returns>
-    public static AnswerTarget? Parse(string text)
+    /// <returns>A rule without its local port, or null if the text is malformed.</returns>
+    public static AnswerRule? Parse(string text)
     {
         if (Pattern().Match(text) is not { Success: true, Groups: var groups }) return null;
         var (kind, name) = (groups["kind"].Value is "svc" ? "service" : groups["kind"].Value, groups["name"].Value);

@@ -2,8 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using System.Text.Json.Nodes;
-using MiniKube.Testing.Connecting;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Local;
 
@@ -89,23 +88,23 @@ internal sealed class CallRelay : IAsyncDisposable
 
     private async Task LookUpAsync(NetworkStream client, string name, CancellationToken cancellationToken)
     {
-        var result = await _session.RouteAsync(new JsonObject { ["name"] = name }, cancellationToken).ConfigureAwait(false);
-        if (result["addresses"] is null && _lookups.Add(name, result["called"]?.Text()) is { } failure) _failed(failure);
-        var line = string.Join(' ', result.Elements("addresses").Select(address => address.Text()));
+        var result = await _session.RouteAsync(new CallRequest(name), cancellationToken).ConfigureAwait(false);
+        if (result.Addresses is null && _lookups.Add(name, result.Called) is { } failure) _failed(failure);
+        var line = string.Join(' ', result.Addresses ?? []);
         await client.WriteAsync(Encoding.ASCII.GetBytes($"{line}\n"), cancellationToken).ConfigureAwait(false);
     }
 
     private async Task ConnectAsync(NetworkStream client, string address, int port, CancellationToken cancellationToken)
     {
-        var request = new JsonObject { ["address"] = address, ["port"] = port };
+        var request = new CallRequest(Address: address, Port: port);
         var route = await _session.RouteAsync(request, cancellationToken).ConfigureAwait(false);
-        var localPort = (int?)route["port"];
-        await using var server = localPort is not { } number ? null : await (route["socket"] is { } socket
-            ? NamespaceSandbox.ConnectAsync(socket.Text(), number, cancellationToken)
+        var localPort = route.Port;
+        await using var server = localPort is not { } number ? null : await (route.Socket is { } socket
+            ? NamespaceSandbox.ConnectAsync(socket, number, cancellationToken)
             : Ports.ConnectAsync(new IPEndPoint(IPAddress.Loopback, number), cancellationToken)).ConfigureAwait(false);
         if (server is not NetworkStream connected)
         {
-            if (route["called"] is { } called) _failed(new(called.Text(), port, localPort));
+            if (route.Called is { } called) _failed(new(called, port, localPort));
             else if (localPort is null) _failed(new(address, port) { IsOutside = true });
             return;
         }

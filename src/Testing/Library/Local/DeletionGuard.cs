@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using MiniKube.Testing.Connecting;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Local;
 
@@ -50,22 +51,14 @@ internal sealed class DeletionGuard(PodFolder folder, PodContainer container)
         return command;
     }
 
-    private static ProcessStartInfo Command(string host, string[] arguments)
-    {
-        var command = HostProgram.Command(host);
-        command.ArgumentList[^1] = "sandbox";
-        foreach (var word in arguments.Prepend("--guard")) command.ArgumentList.Add(word);
-        return command;
-    }
+    private static ProcessStartInfo Command(string host, string[] arguments) =>
+        HostProgram.Command(host, ["sandbox", "--guard", .. arguments]);
 
     private static bool CanGuard(string host)
     {
         try
         {
-            using var process = Process.Start(Command(host, ["/", "--", "/bin/sh", "-c", ":"]))!;
-            process.StandardError.ReadToEnd();
-            process.WaitForExit();
-            return process.ExitCode == 0;
+            return Process.RunAndCaptureText(Command(host, ["/", "--", "/bin/sh", "-c", ":"])).ExitStatus.ExitCode == 0;
         }
         catch (Win32Exception)
         {

@@ -58,7 +58,7 @@ internal sealed partial class LocalPod
     {
         if (program.Answers.Count == 0) return null;
         var (option, network) = program.IsFromCommandLine ? ("--answer", "--host-network") : ("LocalProgram.Answers", "HostNetwork");
-        if (program.Answers.GroupBy(answer => answer.Parsed).FirstOrDefault(same => same.Count() > 1) is { } twice)
+        if (program.Answers.GroupBy(answer => answer.Rule).FirstOrDefault(same => same.Count() > 1) is { } twice)
             return $"{option} names {twice.First().Target} twice.";
         if (program.HostNetwork) return $"{option} cannot be used with {network}, because it needs a network of the program's own.";
         return (namespaces ?? Namespaces.OfThisSystem).WhyNot is { } reason ? $"{option} needs Linux namespaces. {reason}" : null;

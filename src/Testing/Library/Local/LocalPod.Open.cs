@@ -1,4 +1,5 @@
 using MiniKube.Testing.Connecting;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Local;
 
@@ -61,9 +62,10 @@ internal sealed partial class LocalPod
 
     private async Task OpenSessionAsync(ApiConnection api, string path, CancellationToken cancellationToken)
     {
-        var request = new PodRequest(_program.Workload, _program.Namespace, _program.Container, path, HasOwnPaths ? _folder.Socket : null)
+        var request = new LocalRequest(_program.Workload, _program.Namespace, _program.Container, path)
         {
-            Answers = [.. _answers.Select(answer => (answer.Target, answer.Port))],
+            Socket = HasOwnPaths ? _folder.Socket : null,
+            Answers = [.. _answers.Select(answer => answer.Rule)],
         };
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(_settings.MaxWait);
@@ -77,7 +79,7 @@ internal sealed partial class LocalPod
             throw new TestClusterException(string.Join("\n  ", _notices.Prepend("The program's pod could not be started in time.")));
         }
 
-        if (PodArguments.For(_program, Container.Command, Container.Arguments) is null)
+        if (PodArguments.For(_program, Container.Command, Container.Args) is null)
             Notice("The container runs a shell script, so the program gets only the arguments that you give it.");
     }
 
@@ -123,7 +125,7 @@ internal sealed partial class LocalPod
     private IEnumerable<string[]> Setup(string program)
     {
         foreach (var request in NamedPaths.Of(_program, program)) yield return request;
-        var hostName = string.Concat(Container.Environment["HOSTNAME"].Take(MaxHostName));
+        var hostName = string.Concat(Container.Env["HOSTNAME"].Take(MaxHostName));
         if (File.Exists("/etc/hosts"))
         {
             var hosts = Path.Combine(_folder.Root, "hosts");
@@ -140,7 +142,7 @@ internal sealed partial class LocalPod
             yield return [kind, _folder.PathOf(mount.Path), Path.GetFullPath(mount.Path, "/")];
         }
 
-        if (HasOwnNetwork) yield return ["isolate", Container.Environment["KUBERNETES_SERVICE_PORT"]];
+        if (HasOwnNetwork) yield return ["isolate", Container.Env["KUBERNETES_SERVICE_PORT"]];
         if (HasOwnNetwork) yield return ["intercept", _answers.Count > 0 ? AnswerOption : ""];
         yield return ["enter", hostName, _folder.Socket];
     }

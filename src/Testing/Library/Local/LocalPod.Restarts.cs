@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Local;
 

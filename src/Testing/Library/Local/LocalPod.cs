@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Local;
 

@@ -1,4 +1,5 @@
 using MiniKube.Testing.Local;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing;
 
@@ -68,7 +69,7 @@ public sealed record LocalAnswer
     {
         ArgumentNullException.ThrowIfNull(target);
         ArgumentException.ThrowIfNullOrWhiteSpace(command);
-        Parsed = AnswerTarget.Parse(target) ?? throw new ArgumentException($"\"{target}\" is not {AnswerTarget.Form}.", nameof(target));
+        Rule = AnswerTarget.Parse(target) ?? throw new ArgumentException($"\"{target}\" is not {AnswerTarget.Form}.", nameof(target));
         (Target, Command) = (target, command);
     }
 
@@ -78,5 +79,5 @@ public sealed record LocalAnswer
     /// <summary>The shell command.</summary>
     public string Command { get; }
 
-    internal AnswerTarget Parsed { get; }
+    internal AnswerRule Rule { get; }
 }

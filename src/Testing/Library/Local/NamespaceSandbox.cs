@@ -15,7 +15,7 @@ internal sealed class NamespaceSandbox : ISandbox
 
     private static readonly TimeSpan MaxExitWait = TimeSpan.FromSeconds(30);
 
-    private readonly object _gate = new();
+    private readonly Lock _gate = new();
     private readonly PodFolder _folder;
     private readonly Process _process;
     private StreamReader? _control;

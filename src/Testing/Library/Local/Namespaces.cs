@@ -22,11 +22,10 @@ internal sealed record Namespaces(string[] Launcher, string Host, string? WhyNot
 
     public ProcessStartInfo Command(params string[] arguments)
     {
-        var command = HostProgram.Command(Host);
-        string[] words = [.. Launcher[1..], command.FileName, .. command.ArgumentList.SkipLast(1), "sandbox", .. arguments];
+        var command = HostProgram.Command(Host, ["sandbox", .. arguments]);
+        foreach (var (index, word) in Launcher[1..].Append(command.FileName).Index())
+            command.ArgumentList.Insert(index, word);
         command.FileName = Launcher[0];
-        command.ArgumentList.Clear();
-        foreach (var word in words) command.ArgumentList.Add(word);
         return command;
     }
 
@@ -96,10 +95,13 @@ internal sealed record Namespaces(string[] Launcher, string Host, string? WhyNot
         using var folder = new PodFolder();
         try
         {
-            using var process = Process.Start(Command("--try", folder.Root))!;
-            var error = process.StandardError.ReadToEnd().Trim().Split('\n')[0].TrimEnd('.');
-            process.WaitForExit();
-            return process.ExitCode == 0 ? null : error.Length > 0 ? error : $"unshare exited with code {process.ExitCode}";
+            var result = Process.RunAndCaptureText(Command("--try", folder.Root));
+            var code = result.ExitStatus.ExitCode;
+            if (code == 0)
+                return null;
+
+            var error = result.StandardError.Trim().Split('\n')[0].TrimEnd('.');
+            return error.Length > 0 ? error : $"unshare exited with code {code}";
         }
         catch (Win32Exception e)
         {

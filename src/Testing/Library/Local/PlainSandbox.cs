@@ -21,31 +21,22 @@ internal sealed class PlainSandbox(string folder = "") : ISandbox
         command.UseShellExecute = false;
         command.RedirectStandardInput = command.RedirectStandardOutput = command.RedirectStandardError = output is not null;
         command.CreateNoWindow = true;
-        using var process = new Process { StartInfo = command, EnableRaisingEvents = true };
-        var exited = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        process.Exited += (_, _) => exited.TrySetResult();
-        process.OutputDataReceived += Receive;
-        process.ErrorDataReceived += Receive;
+        using var process = new Process { StartInfo = command };
+        using var stopReading = new CancellationTokenSource();
+        Task reading;
         using (_running = Start(process))
         {
-            if (output is not null)
-            {
-                process.BeginOutputReadLine();
-                process.BeginErrorReadLine();
-            }
-
-            await exited.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            reading = output is null
+                ? Task.CompletedTask
+                : Task.Run(() => ForwardAsync(process, output, stopReading.Token), CancellationToken.None);
+            await process.WaitForExitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await exited.Task.ConfigureAwait(false);
-        using var patience = new CancellationTokenSource(MaxOutputWait);
-        await process.WaitForExitAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // Disposing the tether has killed the program and its children.
+        await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
+        stopReading.CancelAfter(MaxOutputWait);
+        await reading.ConfigureAwait(false);
         return process.ExitCode;
-
-        void Receive(object sender, DataReceivedEventArgs line)
-        {
-            if (line.Data is not null) output!(line.Data);
-        }
     }
 
     public void Send(StopSignal signal) => _running?.Send(signal);
@@ -60,6 +51,19 @@ internal sealed class PlainSandbox(string folder = "") : ISandbox
     {
         _running?.Dispose();
         return ValueTask.CompletedTask;
+    }
+
+    private static async Task ForwardAsync(Process process, Action<string> output, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await foreach (var line in process.ReadAllLinesAsync(cancellationToken).ConfigureAwait(false))
+                output(line.Content);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // A child that has left the program's group still has the output open.
+        }
     }
 
     private Tether Start(Process process)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Local;
 
@@ -14,7 +15,7 @@ internal sealed partial class PodCommand(LocalProgram program, PodFolder folder,
 
     public ProcessStartInfo For(PodContainer container)
     {
-        var arguments = PodArguments.For(program, container.Command, container.Arguments) ?? [];
+        var arguments = PodArguments.For(program, container.Command, container.Args) ?? [];
         var command = new ProcessStartInfo(ProgramFile.Find(program), [.. program.Arguments, .. arguments.Select(Locate)])
         {
             WorkingDirectory = ProgramFile.WorkingFolder(program),
@@ -25,7 +26,7 @@ internal sealed partial class PodCommand(LocalProgram program, PodFolder folder,
         // controller-runtime looks for its certificate in the temporary folder.
         if (!hasOwnPaths) variables["TMPDIR"] = variables["TMP"] = Directory.CreateDirectory(folder.PathOf("/tmp")).FullName;
         // The pod's PATH is that of its image.
-        foreach (var (name, value) in container.Environment.Where(variable => variable.Key != "PATH")) variables[name] = Locate(value);
+        foreach (var (name, value) in container.Env.Where(variable => variable.Key != "PATH")) variables[name] = Locate(value);
         if (!hasOwnPaths)
         {
             // Without the token at its usual path, these would keep some clients from using KUBECONFIG.

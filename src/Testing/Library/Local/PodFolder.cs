@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Local;
 

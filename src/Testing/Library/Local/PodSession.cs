@@ -1,15 +1,8 @@
 using System.Text.Json.Nodes;
 using MiniKube.Testing.Connecting;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Local;
-
-/// <summary>Which container a local program replaces. The host chooses whatever is null.</summary>
-/// <param name="Program">The path of the program, whose name helps to choose.</param>
-/// <param name="Socket">The unix socket through which the program is reached; null if it listens on this machine's loopback.</param>
-internal sealed record PodRequest(string? Workload, string? Namespace, string? Container, string Program, string? Socket)
-{
-    public IReadOnlyList<(AnswerTarget Target, int LocalPort)> Answers { get; init; } = [];
-}
 
 /// <summary>Holds the place of a workload's pods: until it is disposed, the API server's calls to them go to a local program.</summary>
 internal sealed class PodSession : IAsyncDisposable
@@ -24,26 +17,10 @@ internal sealed class PodSession : IAsyncDisposable
     private string? _id;
     private int _disposed;
 
-    private PodSession(ApiConnection api, PodRequest request, Action<string> notice)
+    private PodSession(ApiConnection api, LocalRequest request, Action<string> notice)
     {
         (_api, _notice) = (api, notice);
-        var body = new JsonObject
-        {
-            ["workload"] = request.Workload,
-            ["namespace"] = request.Namespace,
-            ["container"] = request.Container,
-            ["program"] = request.Program,
-            ["socket"] = request.Socket,
-            ["answers"] = new JsonArray([.. request.Answers.Select(answer => new JsonObject
-            {
-                ["kind"] = answer.Target.Kind,
-                ["name"] = answer.Target.Name,
-                ["namespace"] = answer.Target.Namespace,
-                ["port"] = answer.Target.Port,
-                ["localPort"] = answer.LocalPort,
-            })]),
-        };
-        _lines = api.StreamAsync(HttpMethod.Post, Route, body, _end.Token).GetAsyncEnumerator(_end.Token);
+        _lines = api.StreamAsync(HttpMethod.Post, Route, Json.From(request), _end.Token).GetAsyncEnumerator(_end.Token);
     }
 
     /// <summary>The last state that was read.</summary>
@@ -53,7 +30,7 @@ internal sealed class PodSession : IAsyncDisposable
     /// </summary>
     /// <param name="notice">Gets messages for the user: what is waited for, and which parts of the pod are left out.</param>
     /// <exception cref="TestClusterException">There is no such container, or another program has taken its place.</exception>
-    public static async Task<PodSession> OpenAsync(ApiConnection api, PodRequest request, Action<string> notice,
+    public static async Task<PodSession> OpenAsync(ApiConnection api, LocalRequest request, Action<string> notice,
         CancellationToken cancellationToken)
     {
         var session = new PodSession(api, request, notice);
@@ -80,17 +57,17 @@ internal sealed class PodSession : IAsyncDisposable
 
     /// <summary>Sets the readiness of the workload's simulated pods. Before the first call, the session has no effect on it.</summary>
     public Task SetReadyAsync(bool isReady, CancellationToken cancellationToken) =>
-        _api.SendAsync(HttpMethod.Put, $"{Route}/{_id}", new JsonObject { ["ready"] = isReady }, cancellationToken);
+        _api.SendAsync(HttpMethod.Put, $"{Route}/{_id}", Json.From(new ReadinessRequest(isReady)), cancellationToken);
 
-    /// <summary>Asks where a call of the program leads. The host's <c>CallRequest</c> and <c>CallResult</c> describe the bodies.</summary>
-    public Task<JsonNode> RouteAsync(JsonObject call, CancellationToken cancellationToken) =>
-        _api.SendAsync(HttpMethod.Post, $"{Route}-calls/{_id}", call, cancellationToken);
+    /// <summary>Asks where a call of the program leads.</summary>
+    public Task<CallResult> RouteAsync(CallRequest call, CancellationToken cancellationToken) =>
+        _api.PostAsync<CallResult>($"{Route}-calls/{_id}", call, cancellationToken);
 
     /// <summary>Returns the local ports of the answers to which no connection has been led.</summary>
     public async Task<List<int>> UncalledPortsAsync(CancellationToken cancellationToken)
     {
-        var ports = await _api.SendAsync(HttpMethod.Get, $"{Route}-calls/{_id}", null, cancellationToken).ConfigureAwait(false);
-        return [.. ports.Elements("items").Select(port => (int)port)];
+        var ports = await _api.GetAsync<ItemList<int>>($"{Route}-calls/{_id}", cancellationToken).ConfigureAwait(false);
+        return [.. ports.Items];
     }
 
     /// <summary>When this returns, another session can take the place.</summary>
@@ -112,10 +89,12 @@ internal sealed class PodSession : IAsyncDisposable
         using var stop = cancellationToken.Register(_end.Cancel);
         while (await _lines.MoveNextAsync().ConfigureAwait(false))
         {
-            var line = _lines.Current;
-            if (line["id"] is { } id) _id = id.Text();
-            if (line["notice"] is { } notice) _notice(notice.Text());
-            if (line["container"] is { } container) return Container = new PodContainer(container);
+            var line = _lines.Current.As<SessionLine>();
+            _id ??= line.Id;
+            if (line.Notice is not null)
+                _notice(line.Notice);
+            if (line.Container is not null)
+                return Container = line.Container;
         }
 
         _end.Token.ThrowIfCancellationRequested();

@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Testing.Connecting;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Local;
 

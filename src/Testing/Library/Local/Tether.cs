@@ -20,41 +20,38 @@ internal sealed class Tether : IDisposable
         [ -z "$1" ] || rm -rf "$1"
         """;
 
-    /// <summary>The words that run a command in a new session. macOS lacks setsid, but has Perl.</summary>
-    private static readonly Lazy<string[]> NewSession = new(() => ProgramFile.InPath("setsid") is { } setsid ? [setsid]
-        : ProgramFile.InPath("perl") is { } perl ? [perl, "-MPOSIX", "-e", "setsid; exec {$ARGV[0]} @ARGV; die $!"]
-        : []);
-
-    private readonly object _gate = new();
+    private readonly Lock _gate = new();
     private readonly Process _process;
     private readonly Process? _watchdog;
-    private readonly IDisposable? _job;
     private bool _isDisposed;
 
-    private Tether(Process process, Process? watchdog, IDisposable? job) => (_process, _watchdog, _job) = (process, watchdog, job);
+    private Tether(Process process, Process? watchdog) => (_process, _watchdog, ProcessId) = (process, watchdog, process.Id);
 
-    public int ProcessId { get; private init; }
+    public int ProcessId { get; }
 
     /// <summary>Takes the place of <see cref="Process.Start()"/>, and has its exceptions.</summary>
     /// <param name="folder">Is deleted on Unix if this process ends without disposing the result.</param>
     public static Tether Start(Process process, string folder = "")
     {
+        var command = process.StartInfo;
         if (OperatingSystem.IsWindows())
         {
+            command.KillOnParentExit = true;
             process.Start();
-            return new Tether(process, null, WindowsJob.Around(process)) { ProcessId = process.Id };
+            return new Tether(process, null);
         }
 
-        var mark = process.StartInfo.Environment[Mark] = Guid.NewGuid().ToString("N");
-        string[] words = [.. NewSession.Value, "/bin/sh", "-c", Watchdog, "mk-tether", folder, mark];
-        var start = new ProcessStartInfo(words[0], words[1..]);
-        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
-        var watchdog = Process.Start(start)!;
+        var mark = command.Environment[Mark] = Guid.NewGuid().ToString("N");
+        var watchdog = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", Watchdog, "mk-tether", folder, mark])
+        {
+            StartDetached = true,
+            RedirectStandardInput = true,
+        })!;
         try
         {
-            var target = StartInSession(process) ? -process.Id : process.Id;
-            var tether = new Tether(process, watchdog, null) { ProcessId = process.Id };
-            tether.Tell(target);
+            StartInSession(process);
+            var tether = new Tether(process, watchdog);
+            tether.Tell(-process.Id);
             return tether;
         }
         catch
@@ -82,7 +79,6 @@ internal sealed class Tether : IDisposable
             _isDisposed = true;
         }
 
-        _job?.Dispose();
         if (_watchdog is not null) Release(_watchdog);
     }
 
@@ -93,36 +89,21 @@ internal sealed class Tether : IDisposable
         watchdog.Dispose();
     }
 
-    /// <returns>Whether the process leads a new group. A program that is not found is left to .NET, for its error.</returns>
-    private static bool StartInSession(Process process)
+    private static void StartInSession(Process process)
     {
-        var start = process.StartInfo;
-        var (name, line) = (start.FileName, start.Arguments);
-        string[] prefix = [];
-        if (NewSession.Value is [var launcher, .. var options] && Locate(name) is { } program)
-            (start.FileName, prefix) = (launcher, [.. options, program]);
-        foreach (var word in Enumerable.Reverse(prefix))
+        var command = process.StartInfo;
+        command.StartDetached = true;
+
+        // A detached process does not inherit the standard streams by itself.
+        if (!command.RedirectStandardOutput)
         {
-            if (line.Length == 0) start.ArgumentList.Insert(0, word);
-            else start.Arguments = $"\"{word.Replace("\"", "\\\"", StringComparison.Ordinal)}\" {start.Arguments}";
+            command.StandardInputHandle = Console.OpenStandardInputHandle();
+            command.StandardOutputHandle = Console.OpenStandardOutputHandle();
+            command.StandardErrorHandle = Console.OpenStandardErrorHandle();
         }
 
-        try
-        {
-            process.Start();
-            return prefix.Length > 0;
-        }
-        finally
-        {
-            (start.FileName, start.Arguments) = (name, line);
-            for (var i = 0; line.Length == 0 && i < prefix.Length; i++) start.ArgumentList.RemoveAt(0);
-        }
+        process.Start();
     }
-
-    /// <summary>Looks where .NET does: beside this executable, in the current folder, and in <c>PATH</c>.</summary>
-    private static string? Locate(string name) =>
-        ProgramFile.Runnable(Path.Combine(Path.GetDirectoryName(Environment.ProcessPath) ?? "/", name))
-        ?? ProgramFile.Runnable(Path.Combine(Environment.CurrentDirectory, name)) ?? ProgramFile.InPath(name);
 
     private void Tell(int number)
     {

@@ -1,22 +1,20 @@
-using System.Text.Json.Nodes;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Objects;
 
 /// <summary>Reads what <see cref="TestCluster.ApplyAsync"/> is given: text, a file or a folder.</summary>
 internal static class ManifestFiles
 {
-    /// <summary>The body of <c>POST /testing/manifests</c>.</summary>
-    public static async Task<JsonObject> ReadAsync(string source, CancellationToken cancellationToken)
+    public static async Task<ManifestRequest> ReadAsync(string source, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(source);
-        var files = new JsonArray();
-        var isText = IsText(source);
-        if (isText) Add("the given text", source);
-        foreach (var path in isText ? [] : Expand(Locate(source)))
-            Add(path, await File.ReadAllTextAsync(path, cancellationToken).ConfigureAwait(false));
-        return new JsonObject { ["files"] = files };
+        if (IsText(source))
+            return new([new("the given text", source)]);
 
-        void Add(string name, string text) => files.Add((JsonNode)new JsonObject { ["name"] = name, ["text"] = text });
+        List<ManifestText> files = [];
+        foreach (var path in Expand(Locate(source)))
+            files.Add(new(path, await File.ReadAllTextAsync(path, cancellationToken).ConfigureAwait(false)));
+        return new(files);
     }
 
     /// <summary>An object has two members at least, so a manifest in one line must begin with a brace.</summary>

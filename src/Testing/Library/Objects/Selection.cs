@@ -1,19 +1,20 @@
 using System.Text.Json.Nodes;
 using MiniKube.Testing.Connecting;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Objects;
 
 /// <summary>One object, or those of a resource that have some labels.</summary>
 /// <param name="Type">The resource, as the host describes it.</param>
 /// <param name="Namespace">Null for all namespaces, and for a resource that has none.</param>
-internal sealed record Selection(JsonNode Type, string? Namespace, string? Name = null, string? Labels = null)
+internal sealed record Selection(FoundResource Type, string? Namespace, string? Name = null, string? Labels = null)
 {
     public const string AllNamespaces = "*";
 
-    public string Kind => Type.Text("kind");
+    public string Kind => Type.Kind;
 
     public string CollectionPath =>
-        $"{Type.Text("root")}{(Namespace is null ? "" : $"/namespaces/{Escape(Namespace)}")}/{Type.Text("plural")}";
+        $"{Type.Root}{(Namespace is null ? "" : $"/namespaces/{Escape(Namespace)}")}/{Type.Plural}";
 
     public string ObjectPath => $"{CollectionPath}/{Escape(Name!)}";
 
@@ -57,11 +58,11 @@ internal sealed record Selection(JsonNode Type, string? Namespace, string? Name 
     {
         List<JsonNode> items = [.. list.Elements("items")];
         (list["items"] as JsonArray)?.Clear();
-        foreach (var item in items) (item["apiVersion"], item["kind"]) = (Type.Text("apiVersion"), Kind);
+        foreach (var item in items) (item["apiVersion"], item["kind"]) = (Type.ApiVersion, Kind);
         return items;
     }
 
-    public override string ToString() => (Name is null ? Type.Text("plural") : $"{Kind.ToLowerInvariant()}/{Name}")
+    public override string ToString() => (Name is null ? Type.Plural : $"{Kind.ToLowerInvariant()}/{Name}")
         + (string.IsNullOrEmpty(Labels) ? "" : $" with labels {Labels}") + (Namespace is null ? "" : $" in namespace {Namespace}");
 
     /// <summary>A segment of a path. <c>.</c> and <c>..</c> would lead elsewhere.</summary>
@@ -78,8 +79,8 @@ internal sealed record Selection(JsonNode Type, string? Namespace, string? Name 
     {
         if (namespaceName != AllNamespaces && namespaceName?.All(IsOfNamespace) == false)
             throw new ArgumentException($"\"{namespaceName}\" is not a valid name of a namespace.", nameof(namespaceName));
-        var type = await api.SendAsync(HttpMethod.Get, $"/testing/resources?{query}", null, cancellationToken).ConfigureAwait(false);
-        var isInNamespace = (bool)type["namespaced"]! && namespaceName != AllNamespaces;
+        var type = await api.GetAsync<FoundResource>($"/testing/resources?{query}", cancellationToken).ConfigureAwait(false);
+        var isInNamespace = type.Namespaced && namespaceName != AllNamespaces;
         return new Selection(type, !isInNamespace ? null : string.IsNullOrEmpty(namespaceName) ? "default" : namespaceName);
     }
 }

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Testing.Connecting;
 using MiniKube.Testing.Objects;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Waiting;
 
@@ -49,15 +50,16 @@ internal sealed class WaitReport(ApiConnection api, Wait wait)
             + $"{subject.Text("kind").ToLowerInvariant()}/{subject.Text("name")}, from {author}: {happening.Text("message")}";
     }
 
-    private static string RequestLine(JsonNode request, bool explains)
+    private static string RequestLine(JournalEntry request, bool explains)
     {
-        var time = request["time"]!.GetValue<DateTimeOffset>().UtcDateTime.ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture);
-        var target = $"{request.Text("resource")}/{request.Text("subresource")}".TrimEnd('/') + $" {NameOf(request)}".TrimEnd('/', ' ');
-        var agent = request.Text("userAgent") is { Length: > 0 } own && own != request.Text("user") ? $" ({own})" : "";
-        var outcome = request.At("reason") is not null || (int)request["code"]! >= 400
-            ? $": {request.Text("code")} {request.Text("reason")}: {(explains ? request.Text("message") : "")}".TrimEnd(':', ' ')
-            : request.Text("changed") == "true" ? "" : ": no change";
-        return $"{time} {request.Text("verb")} {target} by {request.Text("user")}{agent}{outcome}";
+        var time = request.Time.UtcDateTime.ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture);
+        var agent = request.UserAgent is "" || request.UserAgent == request.User ? "" : $" ({request.UserAgent})";
+        var line = $"{time} {request.Request} by {request.User}{agent}";
+        if (request.Reason is null && request.Code < 400)
+            return request.Changed ? line : $"{line}: no change";
+
+        var message = explains ? request.Message : "";
+        return FormattableString.Invariant($"{line}: {request.Code} {request.Reason}: {message}").TrimEnd(':', ' ');
     }
 
     private async Task AddObjectsAsync(CancellationToken cancellationToken)
@@ -68,7 +70,7 @@ internal sealed class WaitReport(ApiConnection api, Wait wait)
         if (wait.Objects.Count > 0) return;
         _text.Append(Selection.Name is null ? "\nThere are none.\n" : "\nIt does not exist.\n");
         var all = await GetAsync((Selection with { Namespace = null }).CollectionPath, cancellationToken).ConfigureAwait(false);
-        AddLast($"Other {Selection.Type.Text("plural")}", all.Select(item => NameOf(item["metadata"])));
+        AddLast($"Other {Selection.Type.Plural}", all.Select(item => NameOf(item["metadata"])));
     }
 
     /// <summary>The cause is often in an event of another object, such as a pod of a Deployment.</summary>
@@ -84,18 +86,18 @@ internal sealed class WaitReport(ApiConnection api, Wait wait)
     /// its own calls as exceptions.</summary>
     private async Task AddRefusalsAsync(CancellationToken cancellationToken)
     {
-        var refused = await GetAsync("/testing/writes?refused=true", cancellationToken).ConfigureAwait(false);
-        AddLast("Refused requests", refused.Where(r => r.Text("code") is not ("404" or "409") && r.Text("user") != LibraryUser).Reverse()
-            .DistinctBy(request => (request.Text("user"), request.Text("verb"), request.Text("resource"), request.Text("code"))).Reverse()
+        var refused = await api.GetAsync<WriteList>("/testing/writes?refused=true", cancellationToken).ConfigureAwait(false);
+        AddLast("Refused requests", refused.Items.Where(request => request.Code is not (404 or 409) && request.User != LibraryUser)
+            .Reverse().DistinctBy(request => (request.User, request.Verb, request.Resource, request.Code)).Reverse()
             .Select(request => RequestLine(request, explains: true)));
     }
 
     private async Task AddWritesAsync(CancellationToken cancellationToken)
     {
-        var resource = $"{Selection.Type.Text("plural")}.{Selection.Type.Text("group")}".TrimEnd('.');
+        var resource = $"{Selection.Type.Plural}.{Selection.Type.Group}".TrimEnd('.');
         var query = Parameter("resource", resource) + Parameter("namespace", Selection.Namespace) + Parameter("name", Selection.Name);
-        var writes = await GetAsync($"/testing/writes?limit={MaxLines + 1}{query}", cancellationToken).ConfigureAwait(false);
-        AddLast("Writes", writes.Select(write => RequestLine(write, explains: false)).DefaultIfEmpty("none"));
+        var writes = await api.GetAsync<WriteList>($"/testing/writes?limit={MaxLines + 1}{query}", cancellationToken).ConfigureAwait(false);
+        AddLast("Writes", writes.Items.Select(write => RequestLine(write, explains: false)).DefaultIfEmpty("none"));
 
         static string Parameter(string name, string? value) => value is null ? "" : $"&{name}={Uri.EscapeDataString(value)}";
     }

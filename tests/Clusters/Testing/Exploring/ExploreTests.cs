@@ -1,6 +1,7 @@
 using Databases;
 using k8s;
 using k8s.Models;
+using MiniKube.Testing.Runs;
 
 namespace MiniKube.Testing.Tests.Exploring;
 
@@ -136,8 +137,8 @@ public sealed class ExploreTests(BareCluster shared) : IClassFixture<BareCluster
     {
         using var stop = new CancellationTokenSource();
         var child = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var running = TestOperator.FromCommand("sh", "-c", "sleep 600 & echo $!; wait")
-            .LauncherFor("operator", "none").RunAsync(line => child.TrySetResult(line), stop.Token);
+        var running = Launcher.OfCommand("operator", "none", _ => new("sh", ["-c", "sleep 600 & echo $!; wait"]))
+            .RunAsync(line => child.TrySetResult(line), stop.Token);
         var command = $"/proc/{await child.Task}/cmdline";
 
         await stop.CancelAsync();

@@ -1,4 +1,5 @@
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Comparing;
+using MiniKube.Testing.Connecting;
 
 namespace MiniKube.Testing.Tests.Exploring;
 

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using k8s;
 using k8s.Models;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Connecting;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Tests.Exploring;
 

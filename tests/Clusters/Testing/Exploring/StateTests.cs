@@ -1,4 +1,6 @@
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Comparing;
+using MiniKube.Testing.Connecting;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Testing.Tests.Exploring;
 
@@ -41,7 +43,7 @@ public sealed class StateTests
         await second.PatchAsync("service/web", """{"metadata":{"labels":{"tier":"front"}}}""");
         await second.DeleteAsync("configmap/pods");
 
-        Assert.Collection((await StateAsync(second)).DifferencesFrom(expected, NoNoise),
+        Assert.Collection((await StateAsync(second)).DifferencesFrom(expected, NoNoise).Lines(),
             line => Assert.Equal("configmaps default/pods is missing", line),
             line => Assert.Matches(@"^secrets default/web: data\.password is <secret \w{6}>, expected <secret \w{6}>$", line),
             line => Assert.Equal("services default/web: metadata.labels.tier is \"front\", expected nothing", line));
@@ -57,7 +59,7 @@ public sealed class StateTests
         await cluster.DeleteAsync("secret/gone");
         var secrets = new SecretValues();
 
-        (await new Observer(cluster.Api, []).HistoryAsync([], 0, default)).Secrets.ForEach(secrets.Add);
+        secrets.AddAll((await new Observer(cluster.Api, []).HistoryAsync([], 0, default)).Secrets);
 
         Assert.Equal("<secret> <secret>", secrets.Hide("hunter2@10.0.0.5/db hunter2@<address>/db"));
     }

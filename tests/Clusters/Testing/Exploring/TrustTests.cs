@@ -7,7 +7,11 @@ using k8s.Models;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using MiniKube.Testing.Evidence;
 using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Inputs;
+using MiniKube.Testing.Protocol;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Testing.Tests.Exploring;
 
@@ -175,12 +179,11 @@ public sealed class TrustTests : IAsyncLifetime
             if (Volatile.Read(ref isLate)) await SetAsync(client, "polled");
         });
 
-        var result = await _cluster.ExploreAsync(polling, (run, stop) => run.ApplyAsync(Member, null, stop), _options with
-        {
-            Only = "error at *",
-            Horizon = TimeSpan.FromSeconds(1),
-            Progress = progress => Volatile.Write(ref isLate, progress.Phase == SearchPhase.Confirming),
-        });
+        var subject = new SearchSubject(_cluster, polling, (run, stop) => run.ApplyAsync(Member, null, stop));
+        var options = _options with { Only = "error at *", Horizon = TimeSpan.FromSeconds(1) };
+        var listener = new SearchListener { Progress = progress => Volatile.Write(ref isLate, progress.Phase == SearchPhase.Confirming) };
+
+        var result = await Task.Run(() => new Search(subject, options, listener, new()).RunAsync(CancellationToken.None));
 
         Assert.Empty(result.Findings);
         Assert.Equal(["error at patch configmaps default/head"], result.Unconfirmed);

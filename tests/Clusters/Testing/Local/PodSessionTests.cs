@@ -2,6 +2,7 @@ using System.Text;
 using System.Threading.Channels;
 using k8s;
 using MiniKube.Testing.Local;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Tests.Local;
 
@@ -61,7 +62,7 @@ public sealed class PodSessionTests(BareCluster bare) : IClassFixture<BareCluste
         await using var session = await OpenAsync("sts/clerk");
 
         var container = session.Container;
-        Assert.Equal(["debug", "clerk-0", "1024", "$(POD)", "$(UNSET)"], container.Arguments);
+        Assert.Equal(["debug", "clerk-0", "1024", "$(POD)", "$(UNSET)"], container.Args);
         Assert.Equal(8081, (int)container.ReadinessProbe!["httpGet"]!["port"]!);
         Assert.Equal(["/a: log/level", "/b: level", "/c: file", "/d: ", "/e: scratch",
             "/var/run/secrets/kubernetes.io/serviceaccount: ca.crt namespace token"], container.Mounts.Select(Describe));

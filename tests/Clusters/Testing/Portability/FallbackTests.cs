@@ -30,7 +30,7 @@ public sealed class FallbackTests : IDisposable
 
     public FallbackTests()
     {
-        var command = HostProgram.Command(HostProgram.Find());
+        var command = HostProgram.Command(HostProgram.Find(), "serve");
         command.Environment[Platform.PortableVariable] = "true";
         command.RedirectStandardError = false;
         _host = Process.Start(command)!;

@@ -3,7 +3,9 @@ using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Exploring;
 using MiniKube.Cli.Mk.Exploring.Reports;
 using MiniKube.Testing;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Evidence;
+using MiniKube.Testing.Findings;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Mk.Tests.Exploring;
 

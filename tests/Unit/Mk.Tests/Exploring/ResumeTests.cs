@@ -1,6 +1,6 @@
 using MiniKube.Cli.Mk.Exploring;
 using MiniKube.Cli.Mk.Exploring.Reports;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Evidence;
 
 namespace MiniKube.Mk.Tests.Exploring;
 

@@ -2,7 +2,7 @@ using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Exploring.Reports;
 using MiniKube.Cli.Mk.Rehearsing;
 using MiniKube.Testing;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Evidence;
 
 namespace MiniKube.Mk.Tests.Exploring;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MiniKube.Testing.Exploring;
+using MiniKube.Cli.Mk.Exploring;
 using MiniKube.Testing.Objects;
 
 namespace MiniKube.Mk.Tests.Exploring;

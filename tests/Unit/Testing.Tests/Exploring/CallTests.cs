@@ -1,5 +1,6 @@
 using MiniKube.Testing.Host.Local;
 using MiniKube.Testing.Local;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Tests.Exploring;
 

@@ -1,4 +1,6 @@
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Comparing;
+using MiniKube.Testing.Protocol;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Testing.Tests.Exploring;
 
@@ -13,8 +15,8 @@ public sealed class ComparisonTests
             new([.. images.Select(image => new ObjectState("pods", "default", "a-*", new() { ["image"] = image }))]);
 
         Assert.Empty(Pods("1", "2").DifferencesFrom(Pods("2", "1"), NoNoise));
-        Assert.Equal(["pods default/a-*: found 2, expected 1"], Pods("1", "2").DifferencesFrom(Pods("2"), NoNoise));
-        Assert.Equal(["pods default/a-*: image is 3, expected 1"], Pods("2", "3").DifferencesFrom(Pods("1", "2"), NoNoise));
+        Assert.Equal(["pods default/a-*: found 2, expected 1"], Pods("1", "2").DifferencesFrom(Pods("2"), NoNoise).Lines());
+        Assert.Equal(["pods default/a-*: image is 3, expected 1"], Pods("2", "3").DifferencesFrom(Pods("1", "2"), NoNoise).Lines());
     }
 
     [Fact]
@@ -46,6 +48,6 @@ public sealed class ComparisonTests
     {
         State With(params string[] names) => new([.. names.Select(name => new ObjectState("pods", "", name, []))]);
 
-        Assert.Equal(["pods a is missing"], new Expectation(With("a", "b")).Tolerate(With("a")).DifferencesOf(With()));
+        Assert.Equal(["pods a is missing"], new Expectation(With("a", "b")).Tolerate(With("a")).DifferencesOf(With()).Lines());
     }
 }

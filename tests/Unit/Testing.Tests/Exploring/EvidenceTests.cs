@@ -1,6 +1,9 @@
 using System.Text.Json.Nodes;
-using MiniKube.Testing.Exploring;
-using MiniKube.Testing.Exploring.Evidence;
+using MiniKube.Testing.Comparing;
+using MiniKube.Testing.Evidence;
+using MiniKube.Testing.Findings;
+using MiniKube.Testing.Protocol;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Testing.Tests.Exploring;
 
@@ -56,10 +59,10 @@ public sealed class EvidenceTests
     [InlineData("hash a7Q3z9 is true", false)]
     public void A_value_that_is_too_short_to_hide_gets_a_warning_if_it_is_shown(string line, bool isShown)
     {
-        var options = new ExploreOptions();
-        Array.ForEach(["7Q3z", "true", "k9Xw2"], options.Secrets.AddText);
+        var secrets = new SecretValues();
+        Array.ForEach(["7Q3z", "true", "k9Xw2"], secrets.AddText);
 
-        var warnings = Warnings.OfSecrets([new([], [line])], options).ToList();
+        var warnings = Warnings.OfSecrets([new([], [line])], secrets).ToList();
 
         Assert.Equal(isShown, warnings.Count == 1);
         Assert.DoesNotContain("7Q3z", string.Concat(warnings), StringComparison.Ordinal);
@@ -118,7 +121,7 @@ public sealed class EvidenceTests
                 "statefulsets.apps default/db: spec.template.image changed from 1 to 2", "pods default/db-0 was replaced",
                 "services default/old was deleted", "update jobs default/j was refused: Invalid",
             ],
-            Disruption.Of(new(1, before), run with { State = after }).Select(disruption => disruption.Text));
+            Disruption.Of(new(1, before), run with { State = after }).Select(disruption => disruption.Change.ToString()));
         Assert.Empty(Disruption.Of(new(1, before), run with { State = before, Writes = [.. run.Writes.Take(5)] }));
 
         static ObjectState Item(string id, string uid, string? owner = null, string image = "1") =>

@@ -1,5 +1,6 @@
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Comparing;
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 using Observation = MiniKube.Testing.Host.Observation;
 
 namespace MiniKube.Testing.Tests.Exploring;
@@ -24,7 +25,7 @@ public sealed class IdentityTests
     {
         var (expected, state) = (new Expectation(new(After(good))), new State(After(bad)));
 
-        Assert.Equal(problem, expected.DifferencesOf(state).SingleOrDefault()?.Split(':')[0]["pods default/a-* ".Length..]);
+        Assert.Equal(problem, expected.DifferencesOf(state).Lines().SingleOrDefault()?.Split(':')[0]["pods default/a-* ".Length..]);
         Assert.Empty(expected.Learn(state).DifferencesOf(state));
     }
 
@@ -46,7 +47,6 @@ public sealed class IdentityTests
 
         var pods = names.Select(name => new Observation.SourceObject("pods", false, "default", name, [])).ToList();
         var origins = new Observation.Origins(journal, pods, new(pods, journal.Writes(), []), "operator", 0);
-        return pods.ConvertAll(origins.Of)
-            .ConvertAll(o => new ObjectState("pods", "default", "a-*", [], new(o.Step, o.Predecessors, o.Replaced)));
+        return pods.ConvertAll(pod => new ObjectState("pods", "default", "a-*", [], origins.Of(pod)));
     }
 }

@@ -1,22 +1,23 @@
-using MiniKube.Testing.Exploring;
-using MiniKube.Testing.Exploring.Runs;
+using MiniKube.Testing.Protocol;
+using MiniKube.Testing.Runs;
 
 namespace MiniKube.Testing.Tests.Exploring;
 
 public sealed class LoopMeterTests
 {
-    private static readonly Rest Quiet = new(true, 0, null), Once = Quiet with { Repeats = new() { ["update widgets/status"] = 1 } };
+    private static readonly RepeatedWrite Update = new("operator", "update", "widgets/status default/a");
+    private static readonly RestResult Quiet = new(true, 0), Once = Quiet with { Repeats = [Update with { Times = 1 }] };
 
     private readonly LoopMeter _meter = new();
 
     [Theory]
-    [InlineData(900, null)]
-    [InlineData(100, "update widgets/status")]
-    public void A_repeated_write_is_a_loop_unless_the_operator_sleeps_before_it(int sleep, string? loop)
+    [InlineData(900, false)]
+    [InlineData(100, true)]
+    public void A_repeated_write_is_a_loop_unless_the_operator_sleeps_before_it(int sleep, bool isLoop)
     {
         Repeat(times: 5, sleep);
 
-        Assert.Equal(loop, _meter.LoopAfter(Once, isComputing: false));
+        Assert.Equal(isLoop ? Update : null, _meter.LoopAfter(Once, isComputing: false));
     }
 
     [Fact]

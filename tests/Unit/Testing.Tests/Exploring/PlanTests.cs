@@ -1,6 +1,11 @@
+using MiniKube.Testing.Comparing;
+using MiniKube.Testing.Deciding;
+using MiniKube.Testing.Evidence;
 using MiniKube.Testing.Exploring;
-using MiniKube.Testing.Exploring.Deciding;
-using MiniKube.Testing.Exploring.Runs;
+using MiniKube.Testing.Inputs;
+using MiniKube.Testing.Planning;
+using MiniKube.Testing.Protocol;
+using MiniKube.Testing.Runs;
 
 namespace MiniKube.Testing.Tests.Exploring;
 
@@ -13,7 +18,7 @@ public sealed class PlanTests
         "user patch widgets w", "operator update statefulsets.apps s", "system create pods s-1") with
     {
         Pauses = [new(4, null), new(7, null)],
-        Reads = [new("widgets", 1, 1, 1, false, false)],
+        Reads = [new(RunScript.User, "widgets") { Lists = 1, Watches = 1, OpenWatches = 1 }],
     };
 
     private static readonly List<Trial> All = [.. new TrialPlan(Scaling, Scaling).All()];
@@ -58,8 +63,20 @@ public sealed class PlanTests
 
         Assert.Equal(Names(new()).Order(StringComparer.Ordinal), shards.SelectMany(Names).Order(StringComparer.Ordinal));
         Assert.All(shards, shard => Assert.Equal(Names(shard).Where(name => name != All[0].Name),
-            FaultChoice.Select(All[1..], shard).Select(trial => trial.Name)));
+            SearchPlan.Of(All[1..], shard).Attempts.Select(attempt => attempt.Trial.Name)));
         Assert.All(shards, shard => Assert.NotEmpty(Names(shard)));
+    }
+
+    [Fact]
+    public void A_plan_says_which_faults_it_leaves_to_other_searches()
+    {
+        var crash = All.First(trial => trial.Name == "crash after create statefulsets.apps default/s");
+        var passed = new Dictionary<string, PassedRun> { [crash.Key] = new(crash.Key, 1, [], []) };
+
+        var plan = SearchPlan.Of(All, new() { Only = "crash after create *", Shard = new(1, 1), Passed = passed });
+
+        Assert.True(Assert.Single(plan.Attempts).Outcome?.Fired);
+        Assert.Equal(["Shard 1 of 1 has 1 of 1 fault.", "Not repeating 1 fault that passed in an earlier search."], plan.Notices);
     }
 
     [Fact]
@@ -90,7 +107,7 @@ public sealed class PlanTests
     public void The_same_damage_in_another_namespace_is_the_same_finding()
     {
         ObjectState[] good = [Copy("a"), Copy("b"), Copy("b") with { Name = "other" }];
-        var experiment = new Experiment(null!, null!, null!, new()) { Expected = new(new(good)) };
+        var experiment = new Experiment(new()) { Expected = new(new(good)) };
 
         Assert.Equal(GroupWithout(good[0]), GroupWithout(good[1]));
         Assert.Equal(GroupWithout(good[0]), GroupWithout(good[0], good[1]));
@@ -104,24 +121,31 @@ public sealed class PlanTests
     [Fact]
     public void A_rewind_goes_to_before_a_removal_that_the_journal_has_recorded_late()
     {
-        List<Write> writes = [.. Writes.All("user delete widgets w", "system delete pods p", "operator update widgets w")
+        List<JournalEntry> writes = [.. Writes.All("user delete widgets w", "system delete pods p", "operator update widgets w")
             .Zip([10L, 12, 13], (write, revision) => write with { Revision = revision })];
 
         Assert.Equal(10, Rewinding.RevisionBefore(writes[2], writes));
     }
 
     [Theory]
-    [InlineData("services default/b is missing\nafter step 2: claims default/a: status.phase is 1, expected 2", true)]
-    [InlineData("services default/a is missing", false)]
-    public void A_repeated_run_settles_a_suspect_only_if_it_damages_one_of_the_same_objects(string again, bool settles) => Assert.Equal(
-        settles, new Failure(FindingKind.DifferentState, again).Resembles(new(FindingKind.DifferentState, "claims default/a is missing")));
+    [InlineData("claims", true)]
+    [InlineData("services", false)]
+    public void A_repeated_run_settles_a_suspect_only_if_it_damages_one_of_the_same_objects(string resource, bool settles)
+    {
+        var first = new WrongState([new MissingObject(new("claims", "default", "a"))]);
+        Difference[] damage =
+            [new MissingObject(new("services", "default", "b")), new WrongField(new(resource, "default", "a"), "status.phase", "1", "2")];
+
+        Assert.Equal(settles, new WrongState(damage, Step: 1).Resembles(first));
+    }
 
     [Theory]
     [InlineData("a", "a a a")]
     [InlineData("ab", "a b a")]
     [InlineData("abcde", "a b cde")]
     public void Each_suspect_is_repeated_before_its_group_counts_as_unconfirmed(string group, string rounds) =>
-        Assert.Equal(rounds.Split(' '), Enumerable.Range(0, 3).Select(round => string.Concat(Search.ToRepeat(group.ToList(), round))));
+        Assert.Equal(rounds.Split(' '),
+            Enumerable.Range(0, 3).Select(round => string.Concat(Confirmation.ToRepeat(group.ToList(), round))));
 
     /// <summary>Each letter is an attempt: it works, stalls, times out, gets an odd error, or finds that the operator is broken.</summary>
     [Theory]
@@ -141,12 +165,13 @@ public sealed class PlanTests
             {
                 't' => throw new TimeoutException("slow"),
                 'o' => throw new TestClusterException("odd"),
-                'b' => throw new TestClusterException("broken") { Run = RunRecord.Empty },
+                'b' => throw new SearchException("broken"),
                 var letter => Task.FromResult(letter),
             }, letter => letter == 's' ? Repeater.MaxAttemptsIfPassed : 1, CancellationToken.None));
 
         Assert.Equal((error, 0, attempts.Length - 1), (thrown?.Message, left.Count, notices.Count));
     }
 
-    private static IEnumerable<string> Names(ExploreOptions options) => FaultChoice.Select(All, options).Select(trial => trial.Name);
+    private static IEnumerable<string> Names(ExploreOptions options) =>
+        SearchPlan.Of(All, options).Attempts.Select(attempt => attempt.Trial.Name);
 }

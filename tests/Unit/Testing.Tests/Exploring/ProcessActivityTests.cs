@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MiniKube.Testing.Exploring.Runs;
+using MiniKube.Testing.Runs;
 
 namespace MiniKube.Testing.Tests.Exploring;
 

@@ -1,4 +1,5 @@
 using MiniKube.Testing.Host.Journal;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Tests.Exploring;
 

@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Testing.Host.Journal;
 using MiniKube.Testing.Host.Observation;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Tests.Exploring;
 
@@ -31,6 +32,7 @@ public sealed class RestTests
         var result = await WaitAsync(Impatient, Write with { Code = code, Reason = reason, Changed = reason is null });
 
         Assert.Equal((false, $"these writes go on:\n  {line}"), (result.AtRest, result.Message));
+        Assert.Equal(("ann", "update", 2), result.Writes!.Select(write => (write.User, write.Verb, write.Times ?? 0)).Single());
     }
 
     [Fact]

@@ -1,5 +1,7 @@
-using MiniKube.Testing.Exploring;
-using MiniKube.Testing.Exploring.Deciding;
+using MiniKube.Testing.Comparing;
+using MiniKube.Testing.Deciding;
+using MiniKube.Testing.Evidence;
+using MiniKube.Testing.Planning;
 
 namespace MiniKube.Testing.Tests.Exploring;
 
@@ -24,7 +26,7 @@ public sealed class RunMachineTests
 
     private static readonly Expectation Right = new(new(RunScript.Objects("a")));
 
-    private static readonly Experiment First = new(null!, null!, null!, Options);
+    private static readonly Experiment First = new(Options);
 
     private static readonly Experiment Later = First with
     {

@@ -1,6 +1,8 @@
 using System.Globalization;
-using MiniKube.Testing.Exploring;
-using MiniKube.Testing.Exploring.Deciding;
+using MiniKube.Testing.Comparing;
+using MiniKube.Testing.Deciding;
+using MiniKube.Testing.Planning;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Tests.Exploring;
 
@@ -74,7 +76,7 @@ internal sealed class RunScript
     private static ScenarioCall? CallOf(string[] words) => words switch
     {
         ["pause"] => new PauseCall(),
-        ["upgrade"] => new UpgradeCall(TestOperator.FromCommand("new")),
+        ["upgrade"] => new UpgradeCall(),
         _ => null,
     };
 
@@ -82,11 +84,11 @@ internal sealed class RunScript
     {
         ["done"] => new Done(),
         ["rest" or "computing", var sequence] => new Rested(new(true, Number(sequence), null), IsComputing: words[0] == "computing"),
-        ["loop"] => new Rested(new(true, 0, null), IsComputing: true, Loop: "update widgets"),
+        ["loop"] => new Rested(new(true, 0, null), IsComputing: true, Loop: new(User, "update", "widgets")),
         ["restless"] => new Rested(new(false, 0, "writes go on")),
         ["sequence", var sequence] => new SequenceRead(Number(sequence)),
         ["objects", .. var names] => new ObjectsRead(Objects(names)),
-        ["watches", var count] => new WatchesRead([new("configmaps", 0, Number(count), OpenWatches: 1, false, false)]),
+        ["watches", var count] => new WatchesRead([new(User, "configmaps") { Watches = Number(count), OpenWatches = 1 }]),
         ["writes", .. var users] => new WritesRead([.. users.Select(user => Writes.Of($"{user} patch configmaps a"))]),
         ["ended", .. var problem] => new Ended(problem.FirstOrDefault()),
         _ => null,

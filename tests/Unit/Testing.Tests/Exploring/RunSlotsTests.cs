@@ -1,4 +1,4 @@
-using MiniKube.Testing.Exploring.Runs;
+using MiniKube.Testing.Runs;
 
 namespace MiniKube.Testing.Tests.Exploring;
 

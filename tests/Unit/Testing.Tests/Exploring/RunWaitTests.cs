@@ -1,5 +1,5 @@
-using MiniKube.Testing.Exploring;
-using MiniKube.Testing.Exploring.Deciding;
+using MiniKube.Testing.Deciding;
+using MiniKube.Testing.Planning;
 
 namespace MiniKube.Testing.Tests.Exploring;
 
@@ -21,7 +21,7 @@ public sealed class RunWaitTests
         StepNames = ["apply a.yaml"],
     };
 
-    private static readonly Experiment Later = new(null!, null!, null!, Options)
+    private static readonly Experiment Later = new(Options)
     {
         Expected = new(new(RunScript.Objects("a"))),
         Watches = true,

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Testing.Tests.Exploring;
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using MiniKube.Testing.Faults;
 using MiniKube.Testing.Host.Faults;
 
@@ -14,6 +13,7 @@ public sealed class FaultTextTests
             (Fault.LagWatches(TimeSpan.FromSeconds(1.5)).On("pods"), "lag --resource=pods --delay=1500ms"),
             (Fault.CrashAfterWrite(2).ForVerbs("create", "delete"), "crash --verbs=create,delete --at-write=2"),
             (Fault.Conflict(touch: true).On(null, "web-*"), "conflict --name='web-*' --touch"),
+            (Fault.RewindWatches("7").Lasting(TimeSpan.FromMinutes(1)), "rewind --revision=7 --duration=60s"),
             (Fault.Throttle().ForUserAgent("it's $mine"), @"throttle --user-agent='it'\''s $mine'"),
         ];
         Assert.All(cases, c => Assert.Equal((c.Text, c.Fault), (c.Fault.ToString(), Fault.Parse(c.Text))));
@@ -26,6 +26,9 @@ public sealed class FaultTextTests
     [InlineData("lag --late=1s", "unknown flag: --late")]
     [InlineData("lag --delay", "flag needs an argument: --delay")]
     [InlineData("lag --times=few", "not a number")]
+    [InlineData("lag --times=4294967296", "not a number")]
+    [InlineData("conflict --touch=yes", "--touch takes no value")]
+    [InlineData("lag --user=ann", "unknown flag: --user")]
     [InlineData("lag --name='a", "not closed")]
     public void A_mistake_is_named(string text, string message) =>
         Assert.Contains(message, Assert.Throws<FormatException>(() => Fault.Parse(text)).Message, StringComparison.Ordinal);
@@ -39,11 +42,5 @@ public sealed class FaultTextTests
     }
 
     [Fact]
-    public void The_library_and_the_host_know_the_same_faults_and_flags()
-    {
-        Assert.Equal(FaultKinds.All.Select(kind => kind.Name), FaultText.Kinds);
-        var members = typeof(FaultSpec).GetProperties().Select(member => JsonNamingPolicy.KebabCaseLower.ConvertName(member.Name));
-        // Only the search sets the last three.
-        Assert.Equal(["kind", "user", .. FaultText.Flags, "allow-unserved", "content", "at-content"], members);
-    }
+    public void The_library_and_the_host_know_the_same_faults() => Assert.Equal(FaultKinds.All.Select(kind => kind.Name), FaultText.Kinds);
 }

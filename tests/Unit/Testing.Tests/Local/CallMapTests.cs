@@ -72,11 +72,7 @@ public sealed class CallMapTests
         Assert.Equal(AnswerPort, Map.Route(IPAddress.Parse(address), 6379, answers, [], apiServerPort: 1).Port);
     }
 
-    private static Answers AnswersFor(string text)
-    {
-        var target = AnswerTarget.Parse(text)!;
-        return new([new(target.Kind, target.Name, target.Namespace, target.Port, AnswerPort)]);
-    }
+    private static Answers AnswersFor(string text) => new([AnswerTarget.Parse(text)! with { LocalPort = AnswerPort }]);
 
     private static Service ServiceOf(string name, string address) => new()
     {

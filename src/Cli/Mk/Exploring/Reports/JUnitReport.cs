@@ -1,4 +1,5 @@
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Findings;
+using MiniKube.Testing.Reporting;
 using static MiniKube.Cli.Mk.Exploring.Reports.UserText;
 
 namespace MiniKube.Cli.Mk.Exploring.Reports;

@@ -1,4 +1,4 @@
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Evidence;
 
 namespace MiniKube.Cli.Mk.Exploring.Reports;
 

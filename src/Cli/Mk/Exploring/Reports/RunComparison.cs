@@ -1,6 +1,7 @@
 using DiffPlex;
 using DiffPlex.Chunkers;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Evidence;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Cli.Mk.Exploring.Reports;
 

@@ -1,5 +1,5 @@
-using MiniKube.Testing.Exploring;
-using MiniKube.Testing.Exploring.Evidence;
+using MiniKube.Testing.Evidence;
+using MiniKube.Testing.Protocol;
 using static MiniKube.Cli.Mk.Exploring.Reports.UserText;
 
 namespace MiniKube.Cli.Mk.Exploring.Reports;

@@ -1,5 +1,5 @@
 using MiniKube.Testing;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Evidence;
 
 namespace MiniKube.Cli.Mk.Exploring.Reports;
 

@@ -1,6 +1,8 @@
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Testing;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Evidence;
+using MiniKube.Testing.Findings;
+using MiniKube.Testing.Reporting;
 using static MiniKube.Cli.Mk.Exploring.Reports.UserText;
 
 namespace MiniKube.Cli.Mk.Exploring.Reports;

@@ -1,5 +1,6 @@
 using MiniKube.Testing;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Evidence;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Cli.Mk.Exploring.Reports;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MiniKube.Testing.Exploring;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Cli.Mk.Rehearsing.Reading;
 

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Testing.Protocol;
 
 namespace MiniKube.Testing.Host.Faults.Kinds;
 

@@ -1,3 +1,5 @@
+using MiniKube.Testing.Protocol;
+
 namespace MiniKube.Testing.Host.Faults.Kinds;
 
 /// <summary>A write is applied but not answered, and then all requests of the client are reset until the fault is released.</summary>

@@ -1,0 +1,81 @@
+using MiniKube.Testing.Comparing;
+using MiniKube.Testing.Evidence;
+using MiniKube.Testing.Findings;
+using MiniKube.Testing.Planning;
+using MiniKube.Testing.Reporting;
+using MiniKube.Testing.Runs;
+
+namespace MiniKube.Testing.Exploring;
+
+/// <summary>Repeats the runs that have failed. Those that fail again become findings.</summary>
+internal sealed class Confirmation(RunPool pool)
+{
+    /// <summary>How many rounds of repetitions there are before the group counts as unconfirmed.</summary>
+    private const int MaxConfirmations = 3;
+
+    public async Task<List<Finding>> RunAsync(Experiment experiment, List<Attempt> suspects, CancellationToken cancellationToken)
+    {
+        var builder = new FindingBuilder(experiment);
+        var groups = builder.Group(suspects);
+        var confirmed = await ConfirmAsync(experiment, groups, cancellationToken);
+
+        // Groups that differed at first can end alike when they are repeated.
+        return
+        [
+            .. groups.Zip(confirmed).Where(pair => pair.Second is not null).GroupBy(pair => experiment.GroupOf(pair.Second!.Outcome!))
+                .Select(same => builder.Build(same.SelectMany(pair => pair.First), same.First().Second!, isConfirmed: true)),
+        ];
+    }
+
+    private static Experiment Patient(Experiment experiment, List<Outcome> failed) => experiment with
+    {
+        IsConfirming = true,
+        Options = experiment.Options with { Timeout = experiment.Options.Timeout * 2, Patience = experiment.Options.ConfirmingPatience },
+        Keys = [],
+        Expected = experiment.Expected!.DoubtedBy(failed.Select(run => run.State)),
+        Pauses = [.. experiment.Pauses.Select((pause, i) => pause.DoubtedBy(failed.Select(run => StateAt(run, i))))],
+    };
+
+    /// <summary>Repeats runs of each group with more patience, now that the load of the search is over. The fault must fire again, and
+    /// the run must fail in the same kind of way. If it shows only other damage, a race may have hidden the first, so the group is tried
+    /// again. Timers also change a right state, so a run without faults waits as long.</summary>
+    /// <returns>For each group, that repetition, or null. Like the first run, it has begun without saved keys.</returns>
+    private async Task<Attempt?[]> ConfirmAsync(Experiment experiment, List<List<Attempt>> groups, CancellationToken cancellationToken)
+    {
+        var patient = Patient(experiment, [.. groups.SelectMany(group => group).Select(run => run.Outcome!)]);
+        var (confirmed, isSettled) = (new Attempt?[groups.Count], new bool[groups.Count]);
+        for (var attempt = 0; attempt < MaxConfirmations; attempt++)
+        {
+            var runs = Enumerable.Range(0, groups.Count).Where(i => !isSettled[i])
+                .SelectMany(i => ToRepeat(groups[i], attempt).Select(run => (Group: i, Run: run))).ToList();
+            List<Trial?> trials = [.. runs.Select(pair => pair.Run.Trial)];
+            if (attempt == 0 && runs.Count > 0 && experiment.Options.Horizon > TimeSpan.Zero) trials.Add(null);
+            var outcomes = await pool.RunAllAsync(SearchPhase.Confirming, patient, trials, null, cancellationToken);
+            if (trials is [.., null]) patient = WithLaterStates(patient, outcomes[^1]);
+            foreach (var ((i, run), again) in runs.Zip(outcomes))
+            {
+                var (first, second) = (experiment.FailureOf(run.Outcome!)!, patient.FailureOf(again));
+                if (isSettled[i] || !again.Fired || second?.Kind != first.Kind) continue;
+
+                // Known damage does not confirm the rest of the first run's damage.
+                if (patient.IsAccepted(run.Trial, again)) continue;
+                (confirmed[i], isSettled[i]) = (run with { Outcome = again }, second.Resembles(first));
+            }
+        }
+
+        return confirmed;
+    }
+
+    /// <summary>The last round takes all runs that have not had their turn, because a run that always fails can stand behind several
+    /// that failed by chance.</summary>
+    internal static IEnumerable<T> ToRepeat<T>(List<T> group, int round) =>
+        round == MaxConfirmations - 1 && group.Count > round ? group.Skip(round) : [group[round % group.Count]];
+
+    private static Experiment WithLaterStates(Experiment settings, Outcome control) => settings with
+    {
+        Expected = settings.Expected! with { Later = control.State },
+        Pauses = [.. settings.Pauses.Select((pause, i) => pause with { Later = StateAt(control, i) })],
+    };
+
+    private static State? StateAt(Outcome run, int pause) => run.Pauses.ElementAtOrDefault(pause)?.State;
+}
