@@ -46,12 +46,6 @@ public sealed partial class LayoutTests
     public void Nothing_is_left_open() =>
         Assert.Empty(Repository.SourceFiles().Where(f => OpenEnd().IsMatch(File.ReadAllText(f))).Select(Repository.Relative));
 
-    /// <summary>xunit 2 does not call <c>DisposeAsync</c> unless a test class implements <c>IAsyncLifetime</c>.</summary>
-    [Fact]
-    public void Test_classes_are_disposed() => Assert.Empty(
-        Directory.EnumerateFiles(Path.Combine(Repository.Root, "tests"), "*Tests.cs", SearchOption.AllDirectories)
-            .Where(f => UndisposedTestClass().IsMatch(File.ReadAllText(f))).Select(Repository.Relative));
-
     private static bool IsLongCode(string line) =>
         line.Length > LongestLine && !line.Contains('"', StringComparison.Ordinal) && !char.IsLetterOrDigit(line[^1]) && line[^1] != '.';
 
@@ -61,9 +55,6 @@ public sealed partial class LayoutTests
 
     [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
     private static partial Regex NamespaceLine();
-
-    [GeneratedRegex(@"class \w+Tests\b.*\bIAsyncDisposable")]
-    private static partial Regex UndisposedTestClass();
 
     [GeneratedRegex("(Utils|Helpers?|Misc|Common)$")]
     private static partial Regex MeaninglessName();

@@ -1,2 +1,2 @@
 // The tests of a class run one after another. Classes have clusters of their own, which share one host and the processors.
-[assembly: CollectionBehavior(MaxParallelThreads = 3)]
+[assembly: Xunit.v3.Parallelization(MaxThreads = 3)]

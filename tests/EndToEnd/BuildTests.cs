@@ -14,14 +14,14 @@ public sealed class BuildTests : IAsyncLifetime
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-build-").FullName;
 
-    public async Task InitializeAsync() => (await RunAsync($"""
+    public async ValueTask InitializeAsync() => (await RunAsync($"""
         set -e
         (cd {LocalClusterFixture.Root}
           cp -r --parents Directory.* global.json .editorconfig .gitignore tests/Directory.* tests/Lint {Project} {_folder})
         {Git} init -q; {Git} remote add origin https://github.com/example/example.git; {Git} add .; {Git} commit -qm first
         """)).MustSucceed();
 
-    public Task DisposeAsync() => Shell.RunAsync($"rm -rf {_folder}");
+    public async ValueTask DisposeAsync() => await Shell.RunAsync($"rm -rf {_folder}");
 
     [Fact]
     public async Task Only_the_linter_reports_findings_and_neither_it_nor_a_commit_causes_a_compilation()

@@ -22,7 +22,7 @@ public sealed class ComposeSimulatedImageTests(DockerEngine engine) : IAsyncLife
 
     private string Kubeconfig => $"{_folder}/kubeconfig";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         (await Shell.RunAsync($"cd {LocalClusterFixture.Root}; docker build -f deploy/images/Dockerfile --target simulated -t {Image} "
             + $"--build-arg DEBIAN={engine.DebianImage} --build-arg SDK={engine.SdkImage} .", timeout: Shell.BuildTimeout)).MustSucceed();
@@ -34,7 +34,7 @@ public sealed class ComposeSimulatedImageTests(DockerEngine engine) : IAsyncLife
         TestcontainersSettings.DockerHostOverride = Loopback;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Environment.SetEnvironmentVariable("DOCKER_API_VERSION", null);
         await Shell.RunAsync($"docker rmi --no-prune {Image}");

@@ -31,13 +31,13 @@ public sealed class DeviceTests(LocalClusterFixture cluster) : IAsyncLifetime
     private Process[] _drivers = [];
     private bool _isRuntimeReplaced;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await cluster.EnsureHealthyAsync();
         _drivers = [StartDriver("dra"), StartDriver("plugin")];
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await cluster.ShellAsync($"kubectl delete pod second-stick --wait=false; kubectl delete -f {Manifests} --timeout=60s");
         foreach (var driver in _drivers)

@@ -22,7 +22,7 @@ public sealed class ExploreActionTests : IAsyncLifetime
 
     private string[] Outputs => File.ReadAllLines($"{_folder}/outputs");
 
-    public async Task InitializeAsync() => (await Shell.RunAsync($$"""
+    public async ValueTask InitializeAsync() => (await Shell.RunAsync($$"""
         set -e; cd {{_folder}}; mkdir -p checkout/.github/actions bin work
         cp -r {{Action}} checkout/.github/actions
         for name in bash env dirname mktemp rm xargs printf realpath tr awk sed grep tail cat sleep; do
@@ -32,7 +32,7 @@ public sealed class ExploreActionTests : IAsyncLifetime
         chmod +x checkout/mk
         """)).MustSucceed();
 
-    public async Task DisposeAsync() => await Shell.RunAsync($"rm -rf {_folder}");
+    public async ValueTask DisposeAsync() => await Shell.RunAsync($"rm -rf {_folder}");
 
     [Fact]
     public async Task A_finding_fails_the_job_and_is_in_the_summary_and_the_reports()

@@ -17,9 +17,9 @@ public sealed class GuestTests(PackageFixture packages) : IAsyncLifetime
 
     private GuestMachine _guest = null!;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => _guest.StopAsync();
+    public async ValueTask DisposeAsync() => await _guest.StopAsync();
 
     [Fact]
     public async Task A_machine_limits_measures_and_evicts_its_pods_and_stops_them_in_order_at_a_reboot()

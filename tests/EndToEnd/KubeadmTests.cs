@@ -14,7 +14,7 @@ public sealed class KubeadmTests : IAsyncLifetime
     private static readonly ClusterPaths Paths = new("/var/lib/mk-e2e-kubeadm");
     private readonly Dictionary<string, string> _environment = new() { ["MK_STATE"] = Paths.Root, ["KUBECONFIG"] = Paths.AdminKubeconfig };
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (Directory.Exists(Paths.Root)) await DisposeAsync();
         (await Shell.RunAsync($"{Mk} up --layout kubeadm --dual-stack --proxy-mode nftables --stores 1 --nodes 1 --console-port 0 "
@@ -23,7 +23,7 @@ public sealed class KubeadmTests : IAsyncLifetime
         _environment["MK_NO_BUILD"] = "1";
     }
 
-    public Task DisposeAsync() => RunAsync($"{Mk} down --wipe");
+    public async ValueTask DisposeAsync() => await RunAsync($"{Mk} down --wipe");
 
     [Fact]
     public async Task Operators_find_what_they_expect()

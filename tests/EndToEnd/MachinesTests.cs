@@ -19,9 +19,9 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
     /// <summary>The URL of the Ingress.</summary>
     private string _shop = "";
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => _lab.StopAsync();
+    public async ValueTask DisposeAsync() => await _lab.StopAsync();
 
     [Fact]
     public async Task Four_machines_form_a_cluster_that_survives_the_loss_of_its_first_and_recovers_from_that_of_two()

@@ -9,9 +9,9 @@ public sealed class MysteryTests(LocalClusterFixture cluster) : IAsyncLifetime
     private const string Owned = "get namespaces,priorityclasses -l mk.dev/mystery -o name";
     private const string Taints = "kubectl get nodes -o jsonpath='{..taints}'";
 
-    public Task InitializeAsync() => cluster.EnsureHealthyAsync();
+    public async ValueTask InitializeAsync() => await cluster.EnsureHealthyAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await MysteryAsync("end");
         Assert.Equal("", (await cluster.KubectlAsync(Owned)).MustSucceed().Output);

@@ -29,7 +29,7 @@ public sealed class OperatorSearchTests : IAsyncLifetime
     private string Home => $"{_folder}/home";
 
     /// <summary>Adds markup to an object and to the operator's log, and the value of a Secret to that log.</summary>
-    public async Task InitializeAsync() => (await Shell.RunAsync($$"""
+    public async ValueTask InitializeAsync() => (await Shell.RunAsync($$"""
         set -e; cd {{_folder}}; mkdir bin dotnet home home/tmp
         cp -r {{AppContext.BaseDirectory}}../../ExampleOperator/{{new DirectoryInfo(AppContext.BaseDirectory).Name}} home/program
         for name in config install.yaml scenario; do cp -r {{LocalClusterFixture.Root}}/deploy/examples/operator/$name home; done
@@ -40,7 +40,7 @@ public sealed class OperatorSearchTests : IAsyncLifetime
         cp -al home/config home/install.yaml home/scenario home/operator home/program home/copy; chown -R 65534:65534 home
         """)).MustSucceed();
 
-    public async Task DisposeAsync() => await Shell.RunAsync($"rm -rf {_folder}");
+    public async ValueTask DisposeAsync() => await Shell.RunAsync($"rm -rf {_folder}");
 
     [Fact]
     public async Task An_ordinary_user_finds_the_three_bugs_repeats_one_and_sees_them_fixed()

@@ -13,12 +13,12 @@ public sealed class RehearsalTests : IAsyncLifetime
 
     private string Home => $"{_folder}/home";
 
-    public async Task InitializeAsync() => (await Shell.RunAsync($"""
+    public async ValueTask InitializeAsync() => (await Shell.RunAsync($"""
         set -e; cd {_folder}; mkdir bin dotnet home home/tmp; cp {LocalClusterFixture.Root}/deploy/examples/rehearsal/* home
         cp home/shop.json 'home/{Markup}.json'; chmod 755 .; chown -R 65534:65534 home
         """)).MustSucceed();
 
-    public async Task DisposeAsync() => await Shell.RunAsync($"rm -rf {_folder}");
+    public async ValueTask DisposeAsync() => await Shell.RunAsync($"rm -rf {_folder}");
 
     [Fact]
     public async Task The_shop_ends_as_on_the_originals_and_the_page_shows_it()

@@ -10,7 +10,7 @@ public sealed class ReleaseTests : IAsyncLifetime
     private const string Git = "git -c user.name=test -c user.email=test@localhost -c commit.gpgSign=false -c tag.gpgSign=false";
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-release-").FullName;
 
-    public async Task InitializeAsync() => (await RunAsync($"""
+    public async ValueTask InitializeAsync() => (await RunAsync($"""
         set -e
         install -Dt deploy/packages {LocalClusterFixture.Root}/deploy/packages/release {LocalClusterFixture.Root}/deploy/packages/version
         cp {LocalClusterFixture.Root}/.gitattributes .
@@ -20,7 +20,7 @@ public sealed class ReleaseTests : IAsyncLifetime
         {Git} init -q; {Git} add .; {Git} commit -qm first; {Git} tag -am release v1.2.3
         """)).MustSucceed();
 
-    public Task DisposeAsync() => Shell.RunAsync($"rm -rf {_folder}");
+    public async ValueTask DisposeAsync() => await Shell.RunAsync($"rm -rf {_folder}");
 
     [Fact]
     public async Task The_packages_of_a_tag_get_checksums_and_outlast_a_failed_build()

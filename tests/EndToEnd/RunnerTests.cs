@@ -18,7 +18,7 @@ public sealed class RunnerTests : IAsyncLifetime
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-runner-").FullName;
 
-    public async Task InitializeAsync() => (await Shell.RunAsync($$"""
+    public async ValueTask InitializeAsync() => (await Shell.RunAsync($$"""
         set -e; cd {{LocalClusterFixture.Root}}
         cp -r --parents tests/run tests/Runner tests/Lint deploy/bundle tests/*/*.Tests.csproj tests/Unit/*/*.csproj {{_folder}}
         cd {{_folder}}; install -D /dev/stdin bin/dotnet
@@ -30,7 +30,7 @@ public sealed class RunnerTests : IAsyncLifetime
         echo 'public class EmptyTests' >tests/Simulation/Empty.cs
         """, input: Dotnet)).MustSucceed();
 
-    public Task DisposeAsync() => Shell.RunAsync($"rm -rf {_folder}");
+    public async ValueTask DisposeAsync() => await Shell.RunAsync($"rm -rf {_folder}");
 
     [Fact]
     public async Task It_says_what_it_left_out() => (await RunAsync("quick clusters")).MustSucceed().MustSay("""

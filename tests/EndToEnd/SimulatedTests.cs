@@ -10,9 +10,9 @@ public sealed class SimulatedTests : IAsyncLifetime
 {
     private OrdinaryUser _user = null!;
 
-    public async Task InitializeAsync() => _user = await OrdinaryUser.CreateAsync();
+    public async ValueTask InitializeAsync() => _user = await OrdinaryUser.CreateAsync();
 
-    public async Task DisposeAsync() => await _user.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _user.DisposeAsync();
 
     [Fact]
     public async Task An_ordinary_user_has_a_cluster_from_up_to_wipe()

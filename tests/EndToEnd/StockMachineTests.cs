@@ -20,14 +20,14 @@ public sealed class StockMachineTests(PackageFixture packages) : IAsyncLifetime
 
     private static readonly string Folder = $"{LocalClusterFixture.Root}/tests/EndToEnd/Stock";
 
-    public async Task InitializeAsync() => (await Shell.RunAsync($"""
+    public async ValueTask InitializeAsync() => (await Shell.RunAsync($"""
         set -e
         {Folder}/machine start "$({Folder}/rootfs $MK_STOCK_SUITE)"
         {Folder}/machine run 'cat >/tmp/mk.deb && sudo apt-get update -qq && sudo apt-get install -y -qq /tmp/mk.deb nftables' \
             <{packages.Deb}
         """, timeout: Shell.BuildTimeout)).MustSucceed();
 
-    public async Task DisposeAsync() => (await Shell.RunAsync($"{Folder}/machine stop")).MustSucceed();
+    public async ValueTask DisposeAsync() => (await Shell.RunAsync($"{Folder}/machine stop")).MustSucceed();
 
     [Fact]
     public async Task A_user_runs_an_image_from_outside_and_gets_the_machine_back_as_it_was()

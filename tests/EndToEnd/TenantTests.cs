@@ -11,13 +11,13 @@ public sealed class TenantTests(LocalClusterFixture cluster) : IAsyncLifetime
     private static readonly string Example = $"{LocalClusterFixture.Root}/deploy/examples/tenant.yaml";
     private static readonly string Sandbox = $"{LocalClusterFixture.Root}/deploy/examples/tenant-sandbox.yaml";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await cluster.EnsureHealthyAsync();
         (await cluster.MkAsync("up --multi-tenant")).MustSucceed();
     }
 
-    public async Task DisposeAsync() => (await cluster.MkAsync("up --multi-tenant=false")).MustSucceed();
+    public async ValueTask DisposeAsync() => (await cluster.MkAsync("up --multi-tenant=false")).MustSucceed();
 
     [Fact]
     public async Task A_tenant_runs_a_pod_but_cannot_lift_its_restrictions_or_fill_the_disk()

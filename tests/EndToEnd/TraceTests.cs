@@ -39,7 +39,7 @@ public sealed class TraceTests(LocalClusterFixture cluster) : IAsyncLifetime
     ];
 
     /// <summary>A node that another test has killed keeps its taint for a while.</summary>
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await cluster.EnsureHealthyAsync();
         await Shell.UntilAsync("nodes without taints", async () =>
@@ -49,7 +49,7 @@ public sealed class TraceTests(LocalClusterFixture cluster) : IAsyncLifetime
         });
     }
 
-    public async Task DisposeAsync() => (await cluster.ShellAsync("""
+    public async ValueTask DisposeAsync() => (await cluster.ShellAsync("""
         kubectl delete service web -n a-trace --ignore-not-found &&
         kubectl delete namespace/a-trace pod/a-large-pod pod/careless secret/careless --ignore-not-found --wait=false
         """)).MustSucceed();

@@ -13,7 +13,7 @@ public sealed class WrapperTests : IAsyncLifetime
     private const string Git = "git -c user.name=test -c user.email=test@localhost -c commit.gpgSign=false";
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-wrapper-").FullName;
 
-    public async Task InitializeAsync() => (await Shell.RunAsync($$"""
+    public async ValueTask InitializeAsync() => (await Shell.RunAsync($$"""
         set -e; cd {{_folder}}
         mkdir -p bin home/.dotnet/sdk/11.0.100 home/.dotnet/shared/Microsoft.AspNetCore.App/11.0.0
         mkdir -p tree/src tree/protos tree/deploy/manifests tree/tests
@@ -26,7 +26,7 @@ public sealed class WrapperTests : IAsyncLifetime
         chmod -R a+rX .; chmod +x bin/* tree/tests/run home/.dotnet/dotnet; chown -R 65534:65534 home tree
         """)).MustSucceed();
 
-    public Task DisposeAsync() => Shell.RunAsync($"rm -rf {_folder}");
+    public async ValueTask DisposeAsync() => await Shell.RunAsync($"rm -rf {_folder}");
 
     [Theory]
     [InlineData("up --nodes 1")]

@@ -2,6 +2,10 @@ using System.Globalization;
 using System.Text.Json;
 using MiniKube.Fuzzing.Tests.Engine;
 using MiniKube.Fuzzing.Tests.Surfaces;
+using Xunit.Runner.InProc.SystemConsole;
+
+if (TestRunner.HasStarted(args))
+    return await ConsoleRunner.Run(args);
 
 return await FuzzCommand.RunAsync(args);
 

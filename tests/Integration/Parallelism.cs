@@ -1,8 +1,9 @@
-using Xunit.Abstractions;
+using Xunit.Sdk;
+using Xunit.v3;
 
 // Most of these tests wait for processes, so more of them run at once than there are processors.
-[assembly: CollectionBehavior(MaxParallelThreads = 6)]
-[assembly: TestCollectionOrderer("MiniKube.Integration.Tests.LongestFirst", "MiniKube.Integration.Tests")]
+[assembly: Parallelization(MaxThreads = 6)]
+[assembly: TestCollectionOrderer(typeof(MiniKube.Integration.Tests.LongestFirst))]
 
 namespace MiniKube.Integration.Tests;
 
@@ -13,9 +14,13 @@ public sealed class LongestFirst : ITestCollectionOrderer
         "StoredFormatTests", "MkStoreTests", "SnapshotFileTests", "BucketRestoreTests", "AuthBackupTests", "OurClusterTests",
         "FullDiskTests", "RecoverTests", "PausedLeaderTests"];
 
-    public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        testCollections.OrderBy(
-            c => Array.FindIndex(Longest, name => c.DisplayName.EndsWith('.' + name, StringComparison.Ordinal)) is >= 0 and var place
-                ? place
-                : Longest.Length);
+    public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)
+        where T : ITestCollection => [.. testCollections.OrderBy(collection => PlaceOf(collection.TestCollectionDisplayName))];
+
+    /// <param name="collection">Contains the full name of its class.</param>
+    private static int PlaceOf(string collection)
+    {
+        var place = Array.FindIndex(Longest, name => collection.Contains('.' + name, StringComparison.Ordinal));
+        return place >= 0 ? place : Longest.Length;
+    }
 }

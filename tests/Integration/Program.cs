@@ -1,5 +1,9 @@
 using MiniKube.Integration.Tests.Answers;
 using MiniKube.Integration.Tests.CommandLines;
+using Xunit.Runner.InProc.SystemConsole;
+
+if (TestRunner.HasStarted(args))
+    return await ConsoleRunner.Run(args);
 
 return await (args switch
 {

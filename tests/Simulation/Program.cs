@@ -1,6 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
 using MiniKube.Simulation.Tests.Store;
+using Xunit.Runner.InProc.SystemConsole;
+
+if (TestRunner.HasStarted(args))
+    return await ConsoleRunner.Run(args);
 
 return Simulate.Run(args);
 

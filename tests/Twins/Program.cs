@@ -2,6 +2,10 @@ using MiniKube.Twins.Tests.Common;
 using MiniKube.Twins.Tests.Controllers;
 using MiniKube.Twins.Tests.Kubelet;
 using MiniKube.Twins.Tests.Scheduler;
+using Xunit.Runner.InProc.SystemConsole;
+
+if (TestRunner.HasStarted(args))
+    return await ConsoleRunner.Run(args);
 
 return await CommandInputs.RunAsync(() => args switch
 {

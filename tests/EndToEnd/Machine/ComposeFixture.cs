@@ -31,7 +31,7 @@ public sealed class ComposeFixture(DockerEngine engine) : IAsyncLifetime
     /// <summary>The address of a node's container, which is reachable from this machine.</summary>
     public static string NodeAddress(int n) => $"{Network}.{10 + n}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await ComposeAsync("down -v");
         await ShellAsync("docker rmi --no-prune mk:local");
@@ -39,7 +39,7 @@ public sealed class ComposeFixture(DockerEngine engine) : IAsyncLifetime
         await ShellAsync($"({Compose("up")}; echo \"{Ended}\" $?) >{UpLog} 2>&1 </dev/null &");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         var down = await ComposeAsync("down -v");
         if (File.Exists(_environment["KUBECONFIG"])) File.Delete(_environment["KUBECONFIG"]);

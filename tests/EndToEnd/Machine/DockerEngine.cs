@@ -15,7 +15,7 @@ public sealed class DockerEngine : IAsyncLifetime
 
     public string SdkImage { get; private set; } = "";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if ((await Shell.RunAsync("docker version")).ExitCode != 0) await StartAsync();
         var images = (await Shell.RunAsync($"{LocalClusterFixture.Root}/deploy/images/base", timeout: Shell.BuildTimeout)).MustSucceed()
@@ -24,7 +24,7 @@ public sealed class DockerEngine : IAsyncLifetime
         (DebianImage, SdkImage) = (images["MK_DEBIAN_IMAGE"], images["MK_SDK_IMAGE"]);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (!_isOwn) return;
         await Shell.RunAsync(

@@ -25,7 +25,7 @@ public sealed class LocalClusterFixture : IAsyncLifetime
     /// <summary>The NodePort of the example at a node.</summary>
     public static string ExampleUrl(int node) => $"http://{NodeNetwork.Local.NodeIp(node)}:30080/";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         // The first command compiles the executables, which takes minutes while other tests run.
         (await Shell.RunAsync($"{Root}/mk --version", _environment, Shell.BuildTimeout)).MustSucceed();
@@ -34,7 +34,7 @@ public sealed class LocalClusterFixture : IAsyncLifetime
         (await Shell.RunAsync($"{Root}/mk up {Networks}", _environment, Shell.BuildTimeout)).MustSucceed();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         (await MkAsync("down --wipe")).MustSucceed();
         Assert.Equal("", await LeftoversAsync());

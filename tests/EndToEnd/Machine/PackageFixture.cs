@@ -20,7 +20,7 @@ public sealed class PackageFixture : IAsyncLifetime
 
     private static string OwnArchitecture => RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "x64";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (Given is null) await BuildAsync("tarball deb tool", Folder);
         var files = (await Shell.RunAsync($"dpkg-deb --info {Deb} md5sums")).MustSucceed().Output;
@@ -38,7 +38,7 @@ public sealed class PackageFixture : IAsyncLifetime
             await BuildAsync("testing", folder);
     }
 
-    public Task DisposeAsync() => Given is not null ? Task.CompletedTask : Shell.RunAsync($"rm -rf {Folder}");
+    public async ValueTask DisposeAsync() => await Given is not null ? Task.CompletedTask : Shell.RunAsync($"rm -rf {Folder}");
 
     private static async Task BuildAsync(string kinds, string folder)
     {

@@ -21,14 +21,14 @@ public sealed class ControllerViewTests(ControllerViewTests.Cluster cluster) : I
 
         public RunningApiServer Server { get; private set; } = null!;
 
-        public async Task InitializeAsync()
+        public async ValueTask InitializeAsync()
         {
             _etcd = await EtcdProcess.StartAsync();
             Server = await RunningApiServer.StartAsync(_etcd.Address, o => o with { Protections = false });
             await Server.SendAsync(HttpMethod.Post, $"{Default}/serviceaccounts", JsonNode.Parse("""{"metadata":{"name":"default"}}"""));
         }
 
-        public async Task DisposeAsync()
+        public async ValueTask DisposeAsync()
         {
             await Server.DisposeAsync();
             await _etcd.DisposeAsync();

@@ -16,14 +16,14 @@ public sealed class CustomResourceTests : IAsyncLifetime
     private RunningApiServer _other = null!;
     private RunningApiServer _server = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _etcd = await EtcdProcess.StartAsync();
         _other = await RunningApiServer.StartAsync(_etcd.Address);
         _server = await RunningApiServer.StartAsync(_etcd.Address);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _server.DisposeAsync();
         await _other.DisposeAsync();

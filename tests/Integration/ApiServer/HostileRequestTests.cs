@@ -20,7 +20,7 @@ public sealed class HostileRequestTests : IAsyncLifetime
     private EtcdProcess _etcd = null!;
     private RunningApiServer _server = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _etcd = await EtcdProcess.StartAsync();
         _server = await RunningApiServer.StartAsync(_etcd.Address, o => o with { MaxRequestsInFlight = 40, MaxMutatingRequestsInFlight = 4 });
@@ -28,7 +28,7 @@ public sealed class HostileRequestTests : IAsyncLifetime
             new JsonObject { ["metadata"] = new JsonObject { ["name"] = "default" } });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _server.DisposeAsync();
         await _etcd.DisposeAsync();

@@ -26,13 +26,13 @@ public sealed class LargeObjectTests : IAsyncLifetime
     private EtcdProcess _etcd = null!;
     private RunningApiServer _server = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _etcd = await EtcdProcess.StartAsync();
         _server = await RunningApiServer.StartAsync(_etcd.Address);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _server.DisposeAsync();
         await _etcd.DisposeAsync();

@@ -16,7 +16,7 @@ public sealed class ListRulesTests : IAsyncLifetime
     private string _past = "";
 
     /// <summary>Now there are a, b and c. At the earlier revision there were a and b.</summary>
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _etcd = await EtcdProcess.StartAsync();
         _server = await RunningApiServer.StartAsync(_etcd.Address);
@@ -26,7 +26,7 @@ public sealed class ListRulesTests : IAsyncLifetime
         await _server.CreateConfigMapAsync("c");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _server.DisposeAsync();
         await _etcd.DisposeAsync();

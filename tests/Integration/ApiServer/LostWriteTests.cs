@@ -19,7 +19,7 @@ public sealed class LostWriteTests : IAsyncLifetime
     private RunningApiServer _relayed = null!;
     private RunningApiServer _other = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _etcd = await EtcdProcess.StartAsync();
         _relay = new LossyRelay(_etcd.Address);
@@ -33,7 +33,7 @@ public sealed class LostWriteTests : IAsyncLifetime
         await _relayed.GetAsync(Counter); // fills its cache, so that the next request with this key is the write
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _relayed.DisposeAsync();
         await _other.DisposeAsync();

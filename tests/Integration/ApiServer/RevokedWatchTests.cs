@@ -12,7 +12,7 @@ public sealed class RevokedWatchTests : IAsyncLifetime
     private EtcdProcess _etcd = null!;
     private RunningApiServer _server = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _etcd = await EtcdProcess.StartAsync();
         _server = await RunningApiServer.StartAsync(_etcd.Address);
@@ -22,7 +22,7 @@ public sealed class RevokedWatchTests : IAsyncLifetime
         await _server.GetAsync(Bindings); // waits for the cache that the authorizer reads
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _server.DisposeAsync();
         await _etcd.DisposeAsync();

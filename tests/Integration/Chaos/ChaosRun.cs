@@ -2,7 +2,6 @@ using System.Globalization;
 using MiniKube.Integration.Tests.Chaos.Clients;
 using MiniKube.Integration.Tests.Chaos.Faults;
 using MiniKube.Integration.Tests.Chaos.Members;
-using Xunit.Abstractions;
 
 namespace MiniKube.Integration.Tests.Chaos;
 

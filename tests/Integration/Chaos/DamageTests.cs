@@ -2,7 +2,6 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
 using MiniKube.Integration.Tests.Chaos.Members;
-using Xunit.Abstractions;
 
 namespace MiniKube.Integration.Tests.Chaos;
 

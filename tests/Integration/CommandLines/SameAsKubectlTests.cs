@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace MiniKube.Integration.Tests.CommandLines;
 
 public sealed class SameAsKubectlTests(ITestOutputHelper log)

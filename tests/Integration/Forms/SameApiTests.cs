@@ -16,7 +16,7 @@ public sealed class SameApiTests : IAsyncLifetime
     private EtcdProcess _etcd = null!;
     private RunningApiServer _native = null!, _ordinary = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _etcd = await EtcdProcess.StartAsync();
         (_native, _ordinary) = (await StartAsync(TestedPrograms.Folder), await StartAsync(TestedPrograms.OrdinaryBundle));
@@ -25,7 +25,7 @@ public sealed class SameApiTests : IAsyncLifetime
             RunningApiServer.StartFromAsync(programs, _etcd.Address, o => o with { Admission = new() { Disabled = ["ServiceAccount"] } });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await using (_etcd)
         await using (_ordinary)

@@ -22,7 +22,7 @@ public sealed class ContainerdTests : IAsyncLifetime
     private ChildProcess? _containerd;
     private GrpcChannel? _channel;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var paths = new ClusterPaths(_folder.Path);
         _containerd = await RunningContainerd.StartAsync(paths);
@@ -30,7 +30,7 @@ public sealed class ContainerdTests : IAsyncLifetime
         await _containerd.WaitUntilAsync(AnswersAsync);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _channel?.Dispose();
         if (_containerd is not null) await _containerd.DisposeAsync();

@@ -14,7 +14,7 @@ using MiniKube.Machinery.Formats.Yaml;
 namespace MiniKube.Integration.Tests.Hosting;
 
 /// <summary>What a token is good for, against a real API server and controller manager.</summary>
-public sealed class JoiningTests : IAsyncLifetime, IDisposable
+public sealed class JoiningTests : IAsyncLifetime
 {
     private static readonly MachineSpec First = new() { Name = "first", Address = "192.0.2.1", IsControlPlane = true, Version = "0.1.0" };
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
@@ -24,7 +24,7 @@ public sealed class JoiningTests : IAsyncLifetime, IDisposable
 
     private JoinTokens Tokens => new(_cluster.Client, _cluster.Paths, TimeProvider.System);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _cluster.StartAsync();
         await using var manifest = typeof(JoinToken).Assembly.GetManifestResourceStream("machines.yaml")!;
@@ -39,9 +39,11 @@ public sealed class JoiningTests : IAsyncLifetime, IDisposable
         await ClusterRecord.EnterAsync(_cluster.Client, new ClusterSpec().On(First), _cluster.Paths, CancellationToken.None);
     }
 
-    public Task DisposeAsync() => _cluster.DisposeAsync().AsTask();
-
-    public void Dispose() => _joiner.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        _joiner.Dispose();
+    }
 
     [Fact]
     public async Task Each_token_gives_what_it_is_for_and_nothing_else()

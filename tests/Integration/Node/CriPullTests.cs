@@ -20,9 +20,9 @@ public sealed class CriPullTests : IAsyncLifetime
 
     private byte[][] Layers => field ??= [LayerOf(("lower", _lower)), LayerOf(("upper", _upper))];
 
-    public async Task InitializeAsync() => _registry = await StartAsync();
+    public async ValueTask InitializeAsync() => _registry = await StartAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _node.DisposeAsync();
         await _registry.DisposeAsync();

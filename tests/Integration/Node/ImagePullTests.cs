@@ -19,9 +19,9 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     private readonly byte[] _base = NewLayer(), _top = NewLayer();
     private ScriptedRegistry _registry = null!;
 
-    public async Task InitializeAsync() => _registry = await StartAsync();
+    public async ValueTask InitializeAsync() => _registry = await StartAsync();
 
-    public async Task DisposeAsync() => await _registry.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _registry.DisposeAsync();
 
     [Fact]
     public async Task A_pod_sees_the_files_of_all_layers_without_those_that_were_deleted()

@@ -31,7 +31,7 @@ public sealed class MirrorTests : IAsyncLifetime, IReferencedObjects, IEventReco
 
     private string Image => $"{_registry.Address}/private:1";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var server = new CertificateSpec { CommonName = "mirror", IpAddresses = [IPAddress.Loopback], Usage = CertificateUsage.Server };
         _mirror = await StartAsync(_authority.Issue(server).ToX509());
@@ -39,7 +39,7 @@ public sealed class MirrorTests : IAsyncLifetime, IReferencedObjects, IEventReco
         await _node.StartAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _node.DisposeAsync();
         await _mirror.DisposeAsync();

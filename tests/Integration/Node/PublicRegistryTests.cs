@@ -13,9 +13,9 @@ public sealed class PublicRegistryTests(PullingNode node) : IClassFixture<Pullin
     private const string RateLimit = """{"errors":[{"code":"TOOMANYREQUESTS","message":"You have reached your pull rate limit."}]}""";
     private ScriptedRegistry _registry = null!, _other = null!;
 
-    public async Task InitializeAsync() => (_registry, _other) = (await StartAsync(), await StartAsync());
+    public async ValueTask InitializeAsync() => (_registry, _other) = (await StartAsync(), await StartAsync());
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _registry.DisposeAsync();
         await _other.DisposeAsync();

@@ -14,7 +14,7 @@ using Runtime.V1;
 namespace MiniKube.Integration.Tests.Node;
 
 /// <summary>The real containerd with the local images, and the part of the kubelet that pulls.</summary>
-public sealed class PullingNode : IAsyncLifetime, IDisposable
+public sealed class PullingNode : IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();
     private readonly LeasesInUse _leases = new();
@@ -29,7 +29,7 @@ public sealed class PullingNode : IAsyncLifetime, IDisposable
 
     public string Socket => new ClusterPaths(_folder.Path).ContainerdSocket(1);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _containerd = await RunningContainerd.StartAsync(new ClusterPaths(_folder.Path));
         _channel = CriRuntime.Connect(Socket);
@@ -71,10 +71,9 @@ public sealed class PullingNode : IAsyncLifetime, IDisposable
 
     public async Task CollectGarbageAsync() => await CtrAsync("leases", "delete", "--sync", (await CtrAsync("leases", "create")).Trim());
 
-    public async Task DisposeAsync() => await _containerd.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await _containerd.DisposeAsync();
         _channel.Dispose();
         _folder.Dispose();
     }

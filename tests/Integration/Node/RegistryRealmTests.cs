@@ -12,9 +12,9 @@ public sealed class RegistryRealmTests(PullingNode node) : IClassFixture<Pulling
     private const string Manifest = "/v2/app/manifests/1";
     private ScriptedRegistry _registry = null!, _internal = null!;
 
-    public async Task InitializeAsync() => (_registry, _internal) = (await StartAsync(), await StartAsync());
+    public async ValueTask InitializeAsync() => (_registry, _internal) = (await StartAsync(), await StartAsync());
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _registry.DisposeAsync();
         await _internal.DisposeAsync();

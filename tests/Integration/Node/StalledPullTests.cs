@@ -15,14 +15,14 @@ public sealed class StalledPullTests : IAsyncLifetime
     private CriNode _node = null!;
     private ScriptedRegistry _registry = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _registry = await StartAsync();
         _node = new CriNode { WatchdogTime = _clock };
         await _node.StartAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _node.DisposeAsync();
         await _registry.DisposeAsync();

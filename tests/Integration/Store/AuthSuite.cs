@@ -15,10 +15,10 @@ public abstract class AuthSuiteBase(IStoreUnderTest store) : StoreSuite(store), 
 
     protected Cluster.ClusterClient Members { get; } = new(store.Channel);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     /// <summary>Deletes all users and roles.</summary>
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (await IsEnabledAsync()) await Auths.AuthDisableAsync(new AuthDisableRequest(), await SignInAsync("root", RootPassword));
         foreach (var user in (await Auths.UserListAsync(new AuthUserListRequest())).Users)

@@ -17,13 +17,13 @@ public sealed class FullDiskTests : IAsyncLifetime
 
     private string Filler => Path.Combine(Disk, "filler");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(Disk);
         (await Tool.RunAsync("mount", ["-t", "tmpfs", "-o", "size=64m", "tmpfs", Disk])).Require();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Tool.RunAsync("umount", ["-l", Disk]);
         _folder.Dispose();

@@ -21,13 +21,13 @@ public sealed class IntegrityTests : IAsyncLifetime
 
     public IntegrityTests() => _members = [.. Names.Select(n => new OurMember(_folder[n], "--corrupt-check-time=1s"))];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Task.WhenAll(Enumerable.Range(0, 3).Select(i => _members[i].StartAsync(Flags(i))));
         for (var i = 0; i < 20; i++) await _members[i % 3].PutAsync($"k{i}", Genuine);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var member in _members) await member.DisposeAsync();
         _folder.Dispose();

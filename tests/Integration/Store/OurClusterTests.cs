@@ -13,9 +13,9 @@ public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurClust
 {
     private readonly OurCluster _cluster = cluster;
 
-    public Task InitializeAsync() => _cluster.HealAsync();
+    public async ValueTask InitializeAsync() => await _cluster.HealAsync();
 
-    public Task DisposeAsync() => Task.CompletedTask;
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
     public async Task Any_member_takes_any_request()

@@ -17,9 +17,9 @@ public sealed class OurMembershipTests : IAsyncLifetime
     private readonly string[] _peers = [.. Names.Select(_ => $"http://127.0.0.1:{Ports.Take()}")];
     private readonly ChildProcess?[] _processes = new ChildProcess?[Names.Length];
 
-    public Task InitializeAsync() => StartAsync(0, "new");
+    public async ValueTask InitializeAsync() => await StartAsync(0, "new");
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var process in _processes)
         {

@@ -14,7 +14,7 @@ public sealed class RecoverTests : IAsyncLifetime
 
     public RecoverTests() => _members = [.. Enumerable.Range(0, 3).Select(i => new OurMember(_folder[$"m{i}"]))];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Task.WhenAll(Enumerable.Range(0, 3).Select(i => _members[i].StartAsync(Flags(i))));
         for (var i = 0; i < Keys; i++) await _members[i % 3].PutUntilDoneAsync($"k{i:D3}", $"{i}");
@@ -26,7 +26,7 @@ public sealed class RecoverTests : IAsyncLifetime
         for (var i = 1; i < 3; i++) Directory.Delete(_members[i].DataFolder, recursive: true);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var member in _members) await member.DisposeAsync();
         _folder.Dispose();

@@ -7,7 +7,7 @@ namespace MiniKube.Integration.Tests.Store;
 /// Real members and commands with one prefix of a bucket, behind a link that delays and splits replies. They run as processes, because
 /// the way in which a process continues after a socket operation is a setting of that process, which its children inherit.
 /// </summary>
-public sealed class SharedBucketTests : IAsyncLifetime, IDisposable
+public sealed class SharedBucketTests : IAsyncLifetime
 {
     private const string Url = "s3://bucket/lab";
 
@@ -17,7 +17,7 @@ public sealed class SharedBucketTests : IAsyncLifetime, IDisposable
 
     private string Config => $"--backup-s3-config={_folder["s3.json"]}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _s3 = await FakeS3.StartAsync();
         _s3.XmlDelay = TimeSpan.FromMilliseconds(300);
@@ -27,13 +27,12 @@ public sealed class SharedBucketTests : IAsyncLifetime, IDisposable
         await File.WriteAllTextAsync(_folder["s3.json"], settings, CancellationToken.None);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _link.DisposeAsync();
         await _s3.DisposeAsync();
+        _folder.Dispose();
     }
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_listing_and_a_refusal_may_arrive_in_pieces()

@@ -12,7 +12,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
     public StalledDiskTests() =>
         _members = [.. Enumerable.Range(0, 3).Select(i => new OurMember(Path.Combine(Disk(i), "data"), "--disk-reserve-bytes=0"))];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         for (var i = 0; i < 3; i++)
         {
@@ -25,7 +25,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
         await Task.WhenAll(Enumerable.Range(0, 3).Select(i => _members[i].StartAsync(Flags(i))));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         for (var i = 0; i < 3; i++) await Tool.RunAsync("fsfreeze", ["-u", Disk(i)]);
         foreach (var member in _members) await member.DisposeAsync();

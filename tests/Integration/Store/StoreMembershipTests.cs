@@ -11,7 +11,7 @@ namespace MiniKube.Integration.Tests.Store;
 
 /// <summary>A store grows from one member to three and shrinks again, as when machines join and leave. An API server's client is given
 /// only the first member.</summary>
-public sealed class StoreMembershipTests : IAsyncLifetime, IDisposable
+public sealed class StoreMembershipTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
@@ -27,14 +27,13 @@ public sealed class StoreMembershipTests : IAsyncLifetime, IDisposable
         _members = [.. Enumerable.Range(0, 3).Select(i => new OurMember(_folder[$"m{i}"], "--election-timeout=1500"))];
     }
 
-    public Task InitializeAsync() => _members[0].StartAsync();
+    public async ValueTask InitializeAsync() => await _members[0].StartAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var member in _members) await member.DisposeAsync();
+        _folder.Dispose();
     }
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Members_join_and_leave_without_losing_the_quorum_or_a_client()

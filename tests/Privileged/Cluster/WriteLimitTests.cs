@@ -18,14 +18,14 @@ public sealed class WriteLimitTests : IAsyncLifetime
 
     private string Limit => File.ReadAllText($"{WriteLimits.Hierarchy}{WriteLimits.CgroupOf(_store.Id)}/{WriteLimits.LimitFile}");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await File.WriteAllBytesAsync($"{_folder}/disk", new byte[4096]);
         _loop = (await Tool.RunAsync("losetup", ["--find", "--show", $"{_folder}/disk"])).Require().Trim();
         Assert.True(Limits.IsSupported(isContainer: false));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _store.Kill();
         await _store.WaitForExitAsync();

@@ -13,7 +13,7 @@ public sealed class AnnouncementTrafficTests : IAsyncLifetime, ILogger
     private readonly TestNode _node = new(), _client = new();
     private readonly List<string> _logged = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Task.WhenAll(_node.CreateAsync(), _client.CreateAsync());
         await _node.RequireAsync("ip", ["-batch", "-"], $"""
@@ -27,7 +27,7 @@ public sealed class AnnouncementTrafficTests : IAsyncLifetime, ILogger
         await new LoopbackAddresses(_node).ApplyAsync([BalancerIp], default);
     }
 
-    public Task DisposeAsync() => Task.WhenAll(_node.RemoveAsync(), _client.RemoveAsync());
+    public async ValueTask DisposeAsync() => await Task.WhenAll(_node.RemoveAsync(), _client.RemoveAsync());
 
     /// <summary>A state is the policy, followed by the numbers of the nodes that have pods. Null is the start of the proxy.</summary>
     [Theory]

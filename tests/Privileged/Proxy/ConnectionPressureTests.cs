@@ -14,9 +14,9 @@ public sealed class ConnectionPressureTests : IAsyncLifetime
     private readonly TestNode _node = new();
     private int _port;
 
-    public Task InitializeAsync() => _node.CreateAsync();
+    public async ValueTask InitializeAsync() => await _node.CreateAsync();
 
-    public Task DisposeAsync() => _node.RemoveAsync();
+    public async ValueTask DisposeAsync() => await _node.RemoveAsync();
 
     [Theory]
     [InlineData("10.244.1.2", Bystander, true)]

@@ -14,7 +14,7 @@ namespace MiniKube.Proxy.Tests;
 
 /// <summary>Sends datagrams between two pods, one of which has a policy that allows only port 80. The proxy's clock stands still, so
 /// it repairs nothing until a test lets it.</summary>
-public sealed class FirewallReloadTests : IAsyncLifetime, IDisposable
+public sealed class FirewallReloadTests : IAsyncLifetime
 {
     private const string V4 = "10.244.1.";
     private const string V6 = "fd00::";
@@ -45,7 +45,7 @@ public sealed class FirewallReloadTests : IAsyncLifetime, IDisposable
     private PolicyLoop? _loop;
     private IptablesPrograms _programs = IptablesPrograms.Default;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Task.WhenAll(_node.CreateAsync(), _client.CreateAsync(), _web.CreateAsync());
         await _node.ConnectPodAsync(_client, 2, V4, V6);
@@ -64,14 +64,10 @@ public sealed class FirewallReloadTests : IAsyncLifetime, IDisposable
         await _api.ApplyAsync(Objects);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await StopProxyAsync();
         await Task.WhenAll(_node.RemoveAsync(), _client.RemoveAsync(), _web.RemoveAsync());
-    }
-
-    public void Dispose()
-    {
         _stop.Dispose();
         _loop?.Dispose();
         _api.Dispose();

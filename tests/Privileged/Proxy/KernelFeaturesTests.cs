@@ -26,9 +26,9 @@ public sealed class KernelFeaturesTests : IAsyncLifetime, ICommandRunner
     private readonly ProxyOptions _options = new() { MultiTenant = true };
     private string _missing = "nothing";
 
-    public Task InitializeAsync() => _node.CreateAsync();
+    public async ValueTask InitializeAsync() => await _node.CreateAsync();
 
-    public Task DisposeAsync() => _node.RemoveAsync();
+    public async ValueTask DisposeAsync() => await _node.RemoveAsync();
 
     [Theory]
     [InlineData("nothing", true, true, true)]

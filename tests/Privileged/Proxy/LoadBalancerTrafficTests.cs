@@ -19,7 +19,7 @@ public sealed class LoadBalancerTrafficTests : IAsyncLifetime
     private readonly TestNode _node = new(), _pod = new(), _client = new();
     private readonly List<Socket> _servers = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Task.WhenAll(_node.CreateAsync(), _pod.CreateAsync(), _client.CreateAsync());
         await LinkAsync(_pod, "veth1", PodIp, "10.244.1.1");
@@ -30,10 +30,10 @@ public sealed class LoadBalancerTrafficTests : IAsyncLifetime
         await ListenAsync(_node, NodeServer);
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _servers.ForEach(server => server.Dispose());
-        return Task.WhenAll(_node.RemoveAsync(), _pod.RemoveAsync(), _client.RemoveAsync());
+        return new ValueTask(Task.WhenAll(_node.RemoveAsync(), _pod.RemoveAsync(), _client.RemoveAsync()));
     }
 
     [Theory]

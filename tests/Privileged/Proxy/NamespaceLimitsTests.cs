@@ -21,7 +21,7 @@ public sealed partial class NamespaceLimitsTests : IAsyncLifetime, ICommandRunne
     private readonly List<string> _log = [];
     private readonly List<(string Namespace, string Message)> _events = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Task.WhenAll(_pods.Append(_node).Select(n => n.CreateAsync()));
         for (var i = 1; i <= _pods.Length; i++) await ConnectAsync(i, i == 3 ? "other" : "1-many");
@@ -32,10 +32,10 @@ public sealed partial class NamespaceLimitsTests : IAsyncLifetime, ICommandRunne
             """], null, default);
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _results.Delete(recursive: true);
-        return Task.WhenAll(_pods.Append(_node).Select(n => n.RemoveAsync()));
+        return new ValueTask(Task.WhenAll(_pods.Append(_node).Select(n => n.RemoveAsync())));
     }
 
     [Theory]

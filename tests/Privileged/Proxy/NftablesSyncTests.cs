@@ -12,14 +12,14 @@ public sealed class NftablesSyncTests : IAsyncLifetime
 
     public NftablesSyncTests() => _sync = new NftablesSync(_node, Name);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _node.CreateAsync();
         await _sync.ApplyAsync(Table("old"), default);
         await NftAsync($"add element {Name} clients {{ 192.0.2.1 }}; add chain {Name} other; add rule {Name} other goto old");
     }
 
-    public Task DisposeAsync() => _node.RemoveAsync();
+    public async ValueTask DisposeAsync() => await _node.RemoveAsync();
 
     [Theory]
     [InlineData("old", "new")]

@@ -14,14 +14,14 @@ public sealed class PodPacketTests : IAsyncLifetime
     private const byte Marker = 77, Udp = 17, FragmentHeader = 44;
     private readonly TestNode _node = new(), _pod = new();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Task.WhenAll(_node.CreateAsync(), _pod.CreateAsync());
         await _node.ConnectPodAsync(_pod, 2, V4, V6);
         await new NftablesSync(_node, PodPacketRules.Table).ApplyAsync(PodPacketRules.Build([], []), default);
     }
 
-    public Task DisposeAsync() => Task.WhenAll(_node.RemoveAsync(), _pod.RemoveAsync());
+    public async ValueTask DisposeAsync() => await Task.WhenAll(_node.RemoveAsync(), _pod.RemoveAsync());
 
     [Theory]
     [InlineData(V4, V4 + "2", 1)]

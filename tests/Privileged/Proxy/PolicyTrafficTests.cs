@@ -18,7 +18,7 @@ public sealed class PolicyTrafficTests : IAsyncLifetime
     private static readonly PolicyPod[] Pods = [Pod("client", V4 + "2"), Pod("web", V4 + "9")];
     private readonly TestNode _node = new(), _client = new(), _web = new();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Task.WhenAll(_node.CreateAsync(), _client.CreateAsync(), _web.CreateAsync());
         await _node.ConnectPodAsync(_client, 2, V4, V6);
@@ -32,7 +32,7 @@ public sealed class PolicyTrafficTests : IAsyncLifetime
             """], null, default);
     }
 
-    public Task DisposeAsync() => Task.WhenAll(_node.RemoveAsync(), _client.RemoveAsync(), _web.RemoveAsync());
+    public async ValueTask DisposeAsync() => await Task.WhenAll(_node.RemoveAsync(), _client.RemoveAsync(), _web.RemoveAsync());
 
     [Fact]
     public async Task The_new_peers_of_an_edited_policy_never_get_its_old_ports()

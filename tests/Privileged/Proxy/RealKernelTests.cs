@@ -22,9 +22,9 @@ public sealed class RealKernelTests : IAsyncLifetime
 {
     private readonly TestNode _node = new();
 
-    public Task InitializeAsync() => _node.CreateAsync();
+    public async ValueTask InitializeAsync() => await _node.CreateAsync();
 
-    public Task DisposeAsync() => _node.RemoveAsync();
+    public async ValueTask DisposeAsync() => await _node.RemoveAsync();
 
     [Fact]
     public async Task ConvergesFromAnyStateAndWritesNothingTwice()

@@ -8,7 +8,7 @@ using static MiniKube.Proxy.Tests.PolicyRulesTests;
 namespace MiniKube.Proxy.Tests;
 
 /// <summary>Against the connection tracking table of a network namespace.</summary>
-public sealed class ReleasedAddressesTests : IAsyncLifetime, ICommandRunner, IDisposable
+public sealed class ReleasedAddressesTests : IAsyncLifetime, ICommandRunner
 {
     private const string Udp = "udp", Tcp = "tcp --state ESTABLISHED", Sctp = "sctp --state ESTABLISHED --orig-vtag 1 --reply-vtag 2";
     private const string Client = "10.244.1.2", Server = "10.244.2.5";
@@ -21,20 +21,19 @@ public sealed class ReleasedAddressesTests : IAsyncLifetime, ICommandRunner, IDi
 
     public ReleasedAddressesTests() => _released = new ReleasedAddresses("node-1", this, TimeProvider.System, NullLogger.Instance);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _node.CreateAsync();
         _running = _released.RunAsync(_stop.Token);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         await _running;
         await _node.RemoveAsync();
+        _stop.Dispose();
     }
-
-    public void Dispose() => _stop.Dispose();
 
     [Theory]
     [InlineData("10.244.1.", "node-1", Udp)]

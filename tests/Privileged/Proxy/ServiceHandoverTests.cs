@@ -9,9 +9,9 @@ public sealed class ServiceHandoverTests : IAsyncLifetime
     private const string Pods = "10.244.0.0/16";
     private readonly TestNode _node = new();
 
-    public Task InitializeAsync() => _node.CreateAsync();
+    public async ValueTask InitializeAsync() => await _node.CreateAsync();
 
-    public Task DisposeAsync() => _node.RemoveAsync();
+    public async ValueTask DisposeAsync() => await _node.RemoveAsync();
 
     [Theory]
     [InlineData(false)]

@@ -18,9 +18,9 @@ public sealed class TrafficTests : IAsyncLifetime
     private readonly TestNode _node = new();
     private Process? _server;
 
-    public Task InitializeAsync() => _node.CreateAsync();
+    public async ValueTask InitializeAsync() => await _node.CreateAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _server?.Kill();
         _server?.Dispose();

@@ -15,9 +15,9 @@ public sealed class UdpFlowTests : IAsyncLifetime
     private static readonly ServiceSpec Udp = new() { Ports = [Port(53, protocol: "UDP")] };
     private readonly TestNode _node = new();
 
-    public Task InitializeAsync() => _node.CreateAsync();
+    public async ValueTask InitializeAsync() => await _node.CreateAsync();
 
-    public Task DisposeAsync() => _node.RemoveAsync();
+    public async ValueTask DisposeAsync() => await _node.RemoveAsync();
 
     [Theory]
     [InlineData("10.96.0.", "/24")]

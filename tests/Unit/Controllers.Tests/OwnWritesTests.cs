@@ -11,7 +11,7 @@ using MiniKube.Machinery.Hosting.Metrics;
 namespace MiniKube.Controllers.Tests;
 
 /// <summary>The key "a" has created a pod whose event is held back.</summary>
-public sealed class OwnWritesTests : IAsyncLifetime, IDisposable
+public sealed class OwnWritesTests : IAsyncLifetime
 {
     private readonly InMemoryApi _api = new();
     private readonly CancellationTokenSource _stop = new();
@@ -33,7 +33,7 @@ public sealed class OwnWritesTests : IAsyncLifetime, IDisposable
         _writes.Track(_informers.For<Pod>());
     }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _running = Task.WhenAll(_informers.RunAsync(_stop.Token), _writes.RunAsync(_time, NullLogger.Instance, _stop.Token));
         await _informers.WaitForSyncAsync(_stop.Token);
@@ -42,15 +42,11 @@ public sealed class OwnWritesTests : IAsyncLifetime, IDisposable
         await _writes.TryReconcileAsync("a", (_, stop) => _client.Resource<Pod>().CreateAsync(pod, stop), _stop.Token);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await _client.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
         _stop.Dispose();
         _store.Dispose();
         _api.Dispose();

@@ -8,7 +8,7 @@ using MiniKube.Addons.Dns.Wire;
 namespace MiniKube.Dns.Tests;
 
 /// <summary>The forwarder and its real client ask a name server whose responses are delayed, and over TCP also split.</summary>
-public sealed class SlowLinkTests : IAsyncLifetime, IDisposable
+public sealed class SlowLinkTests : IAsyncLifetime
 {
     private static readonly IPEndPoint AnyPort = new(IPAddress.Loopback, 0);
     private static readonly Query Example = Query.TryRead(Packets.Query("www.example.com", RecordType.A), out _)!;
@@ -20,7 +20,7 @@ public sealed class SlowLinkTests : IAsyncLifetime, IDisposable
     private SlowLink _link = null!;
 
     /// <summary>A name server has the same port for both protocols, and the one that is free for TCP can be taken for UDP.</summary>
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _tcp.Start();
         while (true)
@@ -38,10 +38,9 @@ public sealed class SlowLinkTests : IAsyncLifetime, IDisposable
         }
     }
 
-    public async Task DisposeAsync() => await _link.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await _link.DisposeAsync();
         _udp.Dispose();
         _tcp.Dispose();
         _stop.Dispose();

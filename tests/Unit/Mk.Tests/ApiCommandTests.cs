@@ -21,7 +21,7 @@ public abstract class ApiCommandTests : IAsyncLifetime
 
     protected string KubeconfigFlag => $"--kubeconfig={_kubeconfig}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Api = await FakeApi.StartAsync();
         await File.WriteAllTextAsync(_kubeconfig, $"""
@@ -37,7 +37,7 @@ public abstract class ApiCommandTests : IAsyncLifetime
             """);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Api.DisposeAsync();
         File.Delete(_kubeconfig);

@@ -24,7 +24,7 @@ public sealed class KubeconfigTests : IAsyncLifetime
 
     private IReadOnlyDictionary<string, string> Headers => _api.Requests.Last().Headers;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var certificate = new CertificateRequest("CN=api", key, HashAlgorithmName.SHA256)
@@ -37,7 +37,7 @@ public sealed class KubeconfigTests : IAsyncLifetime
         Environment.SetEnvironmentVariable("KUBECONFIG", $"{_folder}/missing::{First}:{Second}");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Environment.SetEnvironmentVariable("KUBECONFIG", _variable);
         Directory.Delete(_folder, recursive: true);

@@ -32,9 +32,9 @@ public sealed partial class LocalProvisionerTests : IAsyncLifetime
         _client = InMemoryApi.Client("test", _writes);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         await Task.WhenAll(_running);

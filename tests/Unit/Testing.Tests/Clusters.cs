@@ -18,7 +18,7 @@ public sealed class BareCluster : IAsyncLifetime
 {
     public TestCluster Cluster { get; private set; } = null!;
 
-    public async Task InitializeAsync() => Cluster = await Clusters.StartBareAsync();
+    public async ValueTask InitializeAsync() => Cluster = await Clusters.StartBareAsync();
 
-    public async Task DisposeAsync() => await Cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
 }

@@ -1,5 +1,4 @@
 using MiniKube.Testing;
-using Xunit.Abstractions;
 
 namespace Databases.Tests;
 

@@ -18,9 +18,9 @@ public sealed class KeepingTests : IAsyncLifetime
 
     private TestCluster _cluster = null!;
 
-    public async Task InitializeAsync() => _cluster = await TestCluster.StartAsync(Clusters.Bare);
+    public async ValueTask InitializeAsync() => _cluster = await TestCluster.StartAsync(Clusters.Bare);
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
     public async Task A_password_that_a_restart_replaces_is_found_and_not_shown()

@@ -33,9 +33,9 @@ public sealed class TrustTests : IAsyncLifetime
     /// <param name="secret">Null if it was deleted.</param>
     private delegate Task React(IKubernetes client, V1Secret? secret);
 
-    public async Task InitializeAsync() => await (_cluster = await TestCluster.StartAsync(Clusters.Bare)).ApplyAsync(Head);
+    public async ValueTask InitializeAsync() => await (_cluster = await TestCluster.StartAsync(Clusters.Bare)).ApplyAsync(Head);
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
     public async Task An_object_that_should_have_been_replaced_is_found()

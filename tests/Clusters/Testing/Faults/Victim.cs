@@ -120,12 +120,12 @@ public abstract class FaultTest(BareCluster shared) : IAsyncLifetime
 
     private protected Victim Victim { get; private set; } = null!;
 
-    public async Task InitializeAsync() => Victim = await Victim.CreateAsync(Cluster);
+    public async ValueTask InitializeAsync() => Victim = await Victim.CreateAsync(Cluster);
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Victim.Dispose();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 }
 

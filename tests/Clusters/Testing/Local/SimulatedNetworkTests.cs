@@ -58,15 +58,15 @@ public sealed class SimulatedNetworkTests : IAsyncLifetime
             webhook: {conversionReviewVersions: [v1], clientConfig: {caBundle: {{{_bundle}}}, service: {name: hook, namespace: default}} }
         """;
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         using var authority = CertificateAuthority.Create("hooks");
         _certificate = authority.Issue(new() { CommonName = "hook", DnsNames = ["hook.default.svc"], Usage = CertificateUsage.Server });
         _bundle = Convert.ToBase64String(Encoding.UTF8.GetBytes(authority.Certificate.ExportCertificatePem()));
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
     public async Task A_simulated_pod_refuses_calls_unless_a_program_has_its_place()

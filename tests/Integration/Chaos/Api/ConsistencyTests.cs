@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace MiniKube.Integration.Tests.Chaos.Api;
 
 /// <summary>Concurrent clients of two API servers that are killed, paused and restarted: every object must be linearizable, no write lost,

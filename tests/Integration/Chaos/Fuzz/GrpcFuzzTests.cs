@@ -4,7 +4,6 @@ using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
 using MiniKube.Integration.Tests.Chaos.Members;
-using Xunit.Abstractions;
 
 namespace MiniKube.Integration.Tests.Chaos.Fuzz;
 

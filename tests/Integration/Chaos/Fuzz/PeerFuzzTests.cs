@@ -6,7 +6,6 @@ using Google.Protobuf;
 using Grpc.Core;
 using MiniKube.Integration.Tests.Chaos.Members;
 using MiniKube.Raft.V1;
-using Xunit.Abstractions;
 
 namespace MiniKube.Integration.Tests.Chaos.Fuzz;
 

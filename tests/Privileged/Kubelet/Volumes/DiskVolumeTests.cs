@@ -26,10 +26,10 @@ public sealed class DiskVolumeTests : IAsyncLifetime
 
     private VolumeManager Kubelet => TestVolumes.Manager(Paths, VolumeSamples.Objects(Volume), new DiskType(Paths));
 
-    public Task InitializeAsync() =>
-        RunAsync("""truncate -s 8M "$1.img"; ln -s "$(losetup --find --show "$1.img")" "$1" """);
+    public async ValueTask InitializeAsync() =>
+        await RunAsync("""truncate -s 8M "$1.img"; ln -s "$(losetup --find --show "$1.img")" "$1" """);
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await RunAsync("""losetup --detach "$(readlink "$1")" """);
         VolumeFolders.Remove(_folder);

@@ -36,7 +36,7 @@ public sealed partial class VolumeTypeSuite : IAsyncLifetime
 
     public static TheoryData<string> Names => new(VolumeSamples.All.Keys);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(Paths.PluginRegistry);
         _driver = await RunningDriver.StartAsync(Paths.PluginRegistry, Data);
@@ -45,7 +45,7 @@ public sealed partial class VolumeTypeSuite : IAsyncLifetime
         Assert.True(await plugins.LookAsync(CancellationToken.None));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var driver in _drivers.List()) driver.Dispose();
         await _driver!.DisposeAsync();

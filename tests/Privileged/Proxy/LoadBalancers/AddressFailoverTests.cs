@@ -15,12 +15,12 @@ public sealed class AddressFailoverTests : IAsyncLifetime
     private readonly TwoSubnets _network = new();
     private readonly List<AddressFailover> _started = [];
 
-    public Task InitializeAsync() => _network.CreateAsync();
+    public async ValueTask InitializeAsync() => await _network.CreateAsync();
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _started.ForEach(failover => failover.Dispose());
-        return _network.RemoveAsync();
+        return new ValueTask(_network.RemoveAsync());
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class ApiAddressTests : IAsyncLifetime
     private HealthServer _servers = null!;
     private volatile string _notReady = "/two";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _network.CreateAsync();
         await File.WriteAllTextAsync(_file, Address);
@@ -25,7 +25,7 @@ public sealed class ApiAddressTests : IAsyncLifetime
         }, NullLoggerFactory.Instance, default);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         File.Delete(_file);
         await _servers.DisposeAsync();

@@ -10,9 +10,9 @@ public sealed class CloudNetworkTests : IAsyncLifetime
 {
     private readonly TwoSubnets _network = new();
 
-    public Task InitializeAsync() => _network.CreateAsync();
+    public async ValueTask InitializeAsync() => await _network.CreateAsync();
 
-    public Task DisposeAsync() => _network.RemoveAsync();
+    public async ValueTask DisposeAsync() => await _network.RemoveAsync();
 
     [Fact]
     public async Task Where_the_addresses_of_pods_are_dropped_one_annotation_moves_both_ends_to_the_tunnel_also_after_a_reboot()

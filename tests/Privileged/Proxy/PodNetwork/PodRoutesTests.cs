@@ -16,9 +16,9 @@ public sealed class PodRoutesTests : IAsyncLifetime
     private const string State = "ip -br link | cut -d' ' -f1; ip route; iptables-save | grep -E 'KUBE|MK-' || true";
     private readonly TwoSubnets _network = new();
 
-    public Task InitializeAsync() => _network.CreateAsync();
+    public async ValueTask InitializeAsync() => await _network.CreateAsync();
 
-    public Task DisposeAsync() => _network.RemoveAsync();
+    public async ValueTask DisposeAsync() => await _network.RemoveAsync();
 
     [Fact]
     public async Task The_tunnel_follows_the_nodes_is_repaired_and_is_cleaned_up()

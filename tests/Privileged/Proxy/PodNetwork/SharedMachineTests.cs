@@ -12,9 +12,9 @@ public sealed class SharedMachineTests : IAsyncLifetime
 {
     private readonly TestNode _node = new();
 
-    public Task InitializeAsync() => _node.CreateAsync();
+    public async ValueTask InitializeAsync() => await _node.CreateAsync();
 
-    public Task DisposeAsync() => _node.RemoveAsync();
+    public async ValueTask DisposeAsync() => await _node.RemoveAsync();
 
     [Theory]
     [InlineData("direct", "1 1 1")]

@@ -18,9 +18,9 @@ public sealed class SubnetTrafficTests : IAsyncLifetime
 {
     private readonly TwoSubnets _network = new();
 
-    public Task InitializeAsync() => _network.CreateAsync();
+    public async ValueTask InitializeAsync() => await _network.CreateAsync();
 
-    public Task DisposeAsync() => _network.RemoveAsync();
+    public async ValueTask DisposeAsync() => await _network.RemoveAsync();
 
     [Theory]
     [InlineData("auto", "iptables", "eth0")]

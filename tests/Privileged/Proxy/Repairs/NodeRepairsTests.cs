@@ -32,12 +32,12 @@ public sealed class NodeRepairsTests : IAsyncLifetime, ICommandRunner
 
     public NodeRepairsTests() => _repairs = new(new ProxyOptions(), _results, this, TimeProvider.System, NullLogger.Instance);
 
-    public Task InitializeAsync() => _network.CreateAsync();
+    public async ValueTask InitializeAsync() => await _network.CreateAsync();
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Directory.Delete(_results, recursive: true);
-        return _network.RemoveAsync();
+        return new ValueTask(_network.RemoveAsync());
     }
 
     [Theory]

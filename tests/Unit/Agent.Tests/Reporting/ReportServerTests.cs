@@ -11,7 +11,7 @@ using MiniKube.Node.Agent.Reporting;
 namespace MiniKube.Agent.Tests.Reporting;
 
 /// <summary>The agent of the worker m2, none of whose processes runs.</summary>
-public sealed class ReportServerTests : IAsyncLifetime, IDisposable
+public sealed class ReportServerTests : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
     private readonly ClusterPaths _paths = new(Directory.CreateTempSubdirectory("mk-reports-").FullName);
@@ -33,20 +33,16 @@ public sealed class ReportServerTests : IAsyncLifetime, IDisposable
         _server = new ReportServer(_paths, new IPEndPoint(IPAddress.Loopback, 0), TimeProvider.System, NullLogger.Instance);
     }
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         _running = _server.RunAsync(_stop.Token);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-    }
-
-    public void Dispose()
-    {
         _server.Dispose();
         _stop.Dispose();
         _authority.Dispose();

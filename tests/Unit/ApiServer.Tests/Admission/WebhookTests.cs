@@ -31,9 +31,9 @@ public sealed partial class WebhookTests : IAsyncLifetime
     private Func<string, JsonObject, JsonObject> _answer = (_, _) => new JsonObject { ["allowed"] = true };
     private FakeWebhook _hook = null!;
 
-    public async Task InitializeAsync() => _hook = await FakeWebhook.StartAsync(_objects, (path, request) => _answer(path, request));
+    public async ValueTask InitializeAsync() => _hook = await FakeWebhook.StartAsync(_objects, (path, request) => _answer(path, request));
 
-    public async Task DisposeAsync() => await _hook.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _hook.DisposeAsync();
 
     [Fact]
     public async Task A_refusal_with_its_reason_and_a_warning()

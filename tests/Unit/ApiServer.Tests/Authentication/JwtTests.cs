@@ -19,13 +19,13 @@ public sealed class JwtTests : IAsyncLifetime
     private ExternalServer _issuer = null!;
     private (string Id, ECDsa Key) _key = NewKey("one");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _issuer = await ExternalServer.StartAsync();
         _issuer.Answer = path => path == "/keys" ? KeySet() : $$"""{"issuer":"{{_issuer.Url}}","jwks_uri":"{{_issuer.Url}}/keys"}""";
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _issuer.DisposeAsync();
         _files.Dispose();

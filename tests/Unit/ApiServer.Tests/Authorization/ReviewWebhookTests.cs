@@ -26,9 +26,9 @@ public sealed class ReviewWebhookTests : IAsyncLifetime
     private readonly TestFiles _files = new();
     private ExternalServer _hook = null!;
 
-    public async Task InitializeAsync() => _hook = await ExternalServer.StartAsync();
+    public async ValueTask InitializeAsync() => _hook = await ExternalServer.StartAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _hook.DisposeAsync();
         _files.Dispose();

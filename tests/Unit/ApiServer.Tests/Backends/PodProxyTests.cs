@@ -27,9 +27,9 @@ public sealed partial class PodProxyTests : IAsyncLifetime
     private readonly KeyedLocks _turns = new();
     private LoopbackServer _backend = null!;
 
-    public async Task InitializeAsync() => _backend = await LoopbackServer.StartAsync(AnswerAsync);
+    public async ValueTask InitializeAsync() => _backend = await LoopbackServer.StartAsync(AnswerAsync);
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _backend.DisposeAsync();

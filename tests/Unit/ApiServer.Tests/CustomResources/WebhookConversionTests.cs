@@ -32,7 +32,7 @@ public sealed partial class WebhookConversionTests : IAsyncLifetime
     private ResourceDescriptor _v1 = null!;
     private ResourceDescriptor _v2 = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _hook = await FakeWebhook.StartAsync(_objects, AnswerAsync);
         var definition = ApiJson.Deserialize<CustomResourceDefinition>(Encoding.UTF8.GetBytes("""
@@ -50,7 +50,7 @@ public sealed partial class WebhookConversionTests : IAsyncLifetime
         (_v1, _v2) = (versions["v1"], versions["v2"]);
     }
 
-    public async Task DisposeAsync() => await _hook.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _hook.DisposeAsync();
 
     [Fact]
     public async Task A_list_is_converted_with_one_request_and_remembered()

@@ -17,7 +17,7 @@ public sealed class LeaderlessStoreTests : IAsyncLifetime
     private WebApplication _app = null!;
     private StorageParts _storage = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton<LeaderlessKv>().AddRouting().AddGrpc();
@@ -31,7 +31,7 @@ public sealed class LeaderlessStoreTests : IAsyncLifetime
         _storage = new StorageParts(new ApiServerOptions { Store = store }, TimeProvider.System, NullLoggerFactory.Instance);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _storage.Dispose();
         await _app.DisposeAsync();

@@ -27,7 +27,7 @@ public sealed partial class StaleCacheTests : IAsyncLifetime
     private Task _following = Task.CompletedTask;
 
     /// <summary>The caches are filled when "cached" says off.</summary>
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton<SilentStore>().AddSingleton<SilentKv>().AddSingleton<SilentWatch>().AddRouting().AddGrpc();
@@ -49,7 +49,7 @@ public sealed partial class StaleCacheTests : IAsyncLifetime
         while (!_storage.Caches.Feed.IsConnected) await Task.Delay(10);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
         await _following;

@@ -16,7 +16,7 @@ public sealed class LoneLeaderTests : IAsyncLifetime
 
     private (string? Holder, int? Seconds) Stored => (_server.Lease!.Spec!.HolderIdentity, _server.Lease.Spec.LeaseDurationSeconds);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _server = await LeaseServer.StartAsync();
         _client = _server.Api.Client();
@@ -24,7 +24,7 @@ public sealed class LoneLeaderTests : IAsyncLifetime
         Assert.True(await _leader.TryTakeAsync(default) && await _leader.TryTakeAsync(default));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _client.DisposeAsync();
         await _server.DisposeAsync();

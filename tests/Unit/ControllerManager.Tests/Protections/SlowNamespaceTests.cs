@@ -35,9 +35,9 @@ public sealed class SlowNamespaceTests : IAsyncLifetime
 
     private List<Pod> OtherPods => [.. _api.All("pods").Select(p => ApiJson.FromDocument<Pod>(p)).Where(p => p.Namespace == "default")];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         await _running;

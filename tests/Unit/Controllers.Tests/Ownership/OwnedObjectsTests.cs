@@ -33,13 +33,13 @@ public sealed partial class OwnedObjectsTests : IAsyncLifetime
         _context = new ControllerContext(informers, _api.Client, new MetricRegistry(), TimeProvider.System, NullLoggerFactory.Instance);
     }
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         _running = _context.RunAsync([new ControllerEntry("guestbook-controller", c => new GuestbookController(c))], _stop.Token);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         await _running;

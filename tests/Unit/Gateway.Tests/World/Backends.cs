@@ -48,9 +48,9 @@ public sealed class Backends : IAsyncLifetime
 
     private static Marshaller<string> Text => Marshallers.Create<string>(Encoding.UTF8.GetBytes, Encoding.UTF8.GetString);
 
-    public Task InitializeAsync() => _app.StartAsync();
+    public async ValueTask InitializeAsync() => await _app.StartAsync();
 
-    public async Task DisposeAsync() => await _app.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _app.DisposeAsync();
 
     private static async Task EchoAsync(HttpContext http)
     {

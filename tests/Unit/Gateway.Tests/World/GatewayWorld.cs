@@ -8,7 +8,7 @@ using MiniKube.Machinery.Controllers.Gateways;
 namespace MiniKube.Gateway.Tests.World;
 
 /// <summary>The real add-on on an API in memory, with a Service for each backend. Its clients reach it under any host name.</summary>
-public abstract class GatewayWorld(Backends backends) : IClassFixture<Backends>, IAsyncLifetime, IDisposable
+public abstract class GatewayWorld(Backends backends) : IClassFixture<Backends>, IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
     private readonly CancellationTokenSource _stop = new();
@@ -29,22 +29,18 @@ public abstract class GatewayWorld(Backends backends) : IClassFixture<Backends>,
     /// <summary>The subject of the certificate in the latest handshake.</summary>
     protected string? Subject { get; private set; }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Api.ApplyAsync(Manifests.Addon);
         foreach (var (name, port) in backends.Ports) await Api.ApplyAsync(Manifests.Service(name, [port]));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         await _running;
         if (_process is not null) await _process.DisposeAsync();
         if (_client is not null) await _client.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
         _stop.Dispose();
         Api.Dispose();
         GC.SuppressFinalize(this);

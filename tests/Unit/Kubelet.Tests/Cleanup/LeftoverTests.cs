@@ -7,9 +7,9 @@ public sealed class LeftoverTests : IAsyncLifetime
 {
     private readonly WorkerWorld _world = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _world.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _world.DisposeAsync();
 
     [Fact]
     public async Task A_start_deletes_the_termination_messages_that_belong_to_no_container()

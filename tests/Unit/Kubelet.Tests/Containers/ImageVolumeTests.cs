@@ -17,9 +17,9 @@ public sealed class ImageVolumeTests : IAsyncLifetime
 
     private KubeletPaths Paths => new(_folder, _folder + "/logs");
 
-    public Task InitializeAsync() => Task.FromResult(_world.ImageFiles.Script = Files);
+    public async ValueTask InitializeAsync() => await Task.FromResult(_world.ImageFiles.Script = Files);
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _world.DisposeAsync();
         Directory.Delete(_folder, recursive: true);

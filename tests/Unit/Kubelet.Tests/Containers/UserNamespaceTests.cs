@@ -18,9 +18,9 @@ public sealed class UserNamespaceTests : IAsyncLifetime
         _world.Runtime.Handlers = [Handler("", true), Handler("kata", false)];
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _world.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _world.DisposeAsync();
 
     [Fact]
     public async Task The_sandbox_the_containers_and_all_mounts_have_the_same_mapping()

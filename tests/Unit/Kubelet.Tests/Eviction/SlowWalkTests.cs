@@ -27,14 +27,14 @@ public sealed class SlowWalkTests : IAsyncLifetime, IPodCgroups
         _eviction = new EvictionLoop(_pods, usages, () => _pressures, _ => Task.FromResult(false), _world.Time, NullLogger.Instance);
     }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _pods.Start(_stop.Token);
         await StartAsync("slow");
         await StartAsync("other");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _walkMayEnd.TrySetResult();
         await _stop.CancelAsync();

@@ -21,9 +21,9 @@ public sealed class NodeCredentialTests : IAsyncLifetime, IImagePulls, ITokenSou
 
     private string[] Requests => File.ReadAllLines($"{_folder}/requests");
 
-    public Task InitializeAsync() => File.WriteAllTextAsync($"{_folder}/requests", "");
+    public async ValueTask InitializeAsync() => await File.WriteAllTextAsync($"{_folder}/requests", "");
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _world.DisposeAsync();
         Directory.Delete(_folder, recursive: true);

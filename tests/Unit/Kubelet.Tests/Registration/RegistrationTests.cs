@@ -13,9 +13,9 @@ public sealed class RegistrationTests : IAsyncLifetime
     private readonly InMemoryApi _api = new();
     private readonly WorkerWorld _world = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _api.Dispose();
         await _world.DisposeAsync();

@@ -16,7 +16,7 @@ public sealed class AccessReviewsTests : IAsyncLifetime
     private readonly List<SubjectAccessReviewSpec> _asked = [];
     private WebApplication _api = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
@@ -25,7 +25,7 @@ public sealed class AccessReviewsTests : IAsyncLifetime
         await _api.StartAsync();
     }
 
-    public async Task DisposeAsync() => await _api.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _api.DisposeAsync();
 
     [Theory]
     [InlineData("GET", "/metrics/probes", "get metrics", 403)]

@@ -19,9 +19,9 @@ public sealed class ContainerLookupTests : IAsyncLifetime
         _lookup = _pods.Lookup(runtime);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _pods.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _pods.DisposeAsync();
 
     [Fact]
     public async Task A_request_reads_only_the_container_or_sandbox_that_it_needs()

@@ -15,7 +15,7 @@ public sealed class SessionBridgeTests : IAsyncLifetime
     private Socket _runtime = null!;
     private SpdyClient _spdy = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -26,7 +26,7 @@ public sealed class SessionBridgeTests : IAsyncLifetime
         _spdy = await connecting;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _spdy.DisposeAsync();
         _runtime.Dispose();

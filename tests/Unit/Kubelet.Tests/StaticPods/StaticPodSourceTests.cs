@@ -24,9 +24,9 @@ public sealed class StaticPodSourceTests : IAsyncLifetime
     private readonly WorkerWorld _world = new();
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-kubelet-test-").FullName;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _world.DisposeAsync();
         Directory.Delete(_folder, recursive: true);

@@ -23,7 +23,7 @@ public sealed class ContainerMetricsTests : IAsyncLifetime
     private readonly string _top = Directory.CreateTempSubdirectory("mk-metrics-").FullName;
     private readonly WorkerWorld _world = new();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Link("block/8:0", "../../devices/block/sda");
         var labels = new Dictionary<string, string> { [RuntimeLabels.PodUid] = "u-1" };
@@ -33,7 +33,7 @@ public sealed class ContainerMetricsTests : IAsyncLifetime
         await runtime.StartContainerAsync(await runtime.CreateContainerAsync(sandbox, container, new(), default), default);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _world.DisposeAsync();
         Directory.Delete(_top, recursive: true);

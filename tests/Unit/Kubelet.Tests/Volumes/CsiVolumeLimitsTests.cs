@@ -8,7 +8,7 @@ using static MiniKube.Kubelet.Tests.Samples;
 namespace MiniKube.Kubelet.Tests.Volumes;
 
 /// <summary>A driver registers with a limit of 100 volumes, and then has room for only 7.</summary>
-public sealed class CsiVolumeLimitsTests : IAsyncLifetime, IDisposable
+public sealed class CsiVolumeLimitsTests : IAsyncLifetime
 {
     private const int ResourceExhausted = 8, Internal = 13;
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-csi-").FullName;
@@ -22,7 +22,7 @@ public sealed class CsiVolumeLimitsTests : IAsyncLifetime, IDisposable
 
     private long Limit => _drivers.List()[0].Info.MaxVolumesPerNode;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _driver = await RunningDriver.StartAsync(Directory.CreateDirectory(Paths.PluginRegistry).FullName, _folder);
         _plugins = new PluginRegistrations(Paths, _drivers,
@@ -32,16 +32,15 @@ public sealed class CsiVolumeLimitsTests : IAsyncLifetime, IDisposable
         _driver.MaxVolumes = 7;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         await _plugins.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var driver in _drivers.List()) driver.Dispose();
         await _driver.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
+        _stop.Dispose();
     }
-
-    public void Dispose() => _stop.Dispose();
 
     [Fact]
     public async Task The_limit_is_reported_again_at_the_period_of_the_CSIDriver()

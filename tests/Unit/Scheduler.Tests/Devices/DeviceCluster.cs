@@ -21,14 +21,14 @@ public abstract class DeviceCluster : IAsyncLifetime
 
     private protected FakeCluster Cluster { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Cluster = await FakeCluster.StartAsync();
         for (var i = 1; i <= 3; i++) Cluster.Put("/api/v1/nodes", Make.Node($"node-{i}"));
         PutClass("card");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var stop in _stops) await stop();
         await Cluster.DisposeAsync();

@@ -9,9 +9,9 @@ public sealed class ExtenderTests : IAsyncLifetime
     private const string FilterByName = "filterVerb: f, nodeCacheCapable: true";
     private FakeExtender _server = null!;
 
-    public async Task InitializeAsync() => _server = await FakeExtender.StartAsync();
+    public async ValueTask InitializeAsync() => _server = await FakeExtender.StartAsync();
 
-    public async Task DisposeAsync() => await _server.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _server.DisposeAsync();
 
     [Fact]
     public async Task An_extender_is_asked_through_a_slow_link()

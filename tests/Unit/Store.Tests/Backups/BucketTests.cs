@@ -16,7 +16,7 @@ using MiniKube.Machinery.Hosting.Tls;
 namespace MiniKube.Store.Tests.Backups;
 
 /// <summary>Hourly backups, of which two are kept, with copies in a bucket. Members have folders of their own.</summary>
-public sealed class BucketTests : IAsyncLifetime, IDisposable
+public sealed class BucketTests : IAsyncLifetime
 {
     private const string Url = "s3://bucket/a/b";
 
@@ -37,7 +37,7 @@ public sealed class BucketTests : IAsyncLifetime, IDisposable
 
     private IEnumerable<string> Uploaded => _s3.Objects.Keys.Where(k => Path.GetExtension(k) == ".db").Order(StringComparer.Ordinal);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _s3 = await FakeS3.StartAsync();
         _s3.ModifiedAt = _time.GetUtcNow();
@@ -45,10 +45,9 @@ public sealed class BucketTests : IAsyncLifetime, IDisposable
         await File.WriteAllTextAsync(Keys, "sealed");
     }
 
-    public async Task DisposeAsync() => await _s3.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await _s3.DisposeAsync();
         _state.Dispose();
         Directory.Delete(_folder, recursive: true);
     }

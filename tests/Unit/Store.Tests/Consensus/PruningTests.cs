@@ -15,7 +15,7 @@ public sealed class PruningTests : IAsyncLifetime
     private string Folder => Path.Combine(_cluster.FolderOf(1), "member", "snap");
 
     /// <summary>Leaves a marked snapshot, no log before it, and a newer file without a mark.</summary>
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _cluster.StartAllAsync();
         await PutAsync(60);
@@ -26,7 +26,7 @@ public sealed class PruningTests : IAsyncLifetime
         await new SnapshotStore(Folder).SaveAsync(header, target => state.WriteToAsync(target, default), default);
     }
 
-    public Task DisposeAsync() => _cluster.DisposeAsync().AsTask();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Theory]
     [InlineData(true)]

@@ -10,7 +10,7 @@ using SnapshotPoint = MiniKube.Machinery.Raft.Log.SnapshotPoint;
 namespace MiniKube.Store.Tests.Consensus;
 
 /// <summary>Member 1 sends a snapshot to member 2. Each has its own clock.</summary>
-public sealed class SnapshotTransferTests : IAsyncLifetime, IDisposable
+public sealed class SnapshotTransferTests : IAsyncLifetime
 {
     private const int Large = 32 << 20;
 
@@ -29,11 +29,13 @@ public sealed class SnapshotTransferTests : IAsyncLifetime, IDisposable
         _sender = new SnapshotSender("store-2", _reports, _leaderTime, NullLogger.Instance);
     }
 
-    public Task InitializeAsync() => _follower.StartAsync(_reports, default);
+    public async ValueTask InitializeAsync() => await _follower.StartAsync(_reports, default);
 
-    public async Task DisposeAsync() => await _follower.DisposeAsync();
-
-    public void Dispose() => _channel.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _follower.DisposeAsync();
+        _channel.Dispose();
+    }
 
     [Theory]
     [InlineData(100)]

@@ -25,9 +25,9 @@ public sealed class SlowWatcherTests : IAsyncLifetime
         _hub.Publish(_keys.View, []);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         foreach (var session in _sessions) await session.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -8,14 +8,14 @@ public sealed class TwoNodes : IAsyncLifetime
 {
     public TestCluster Cluster { get; private set; } = null!;
 
-    public async Task InitializeAsync() => Cluster = await TestCluster.StartAsync(Clusters.Whole with
+    public async ValueTask InitializeAsync() => Cluster = await TestCluster.StartAsync(Clusters.Whole with
     {
         Nodes = 2,
         LoadBalancerPool = "192.0.2.10-192.0.2.20",
         ControllerManagerFlags = ["--horizontal-pod-autoscaler-sync-period=1s"],
     });
 
-    public async Task DisposeAsync() => await Cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
 }
 
 public sealed partial class SimulatedPodTests(TwoNodes fixture) : IClassFixture<TwoNodes>

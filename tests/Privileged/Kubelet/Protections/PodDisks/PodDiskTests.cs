@@ -40,9 +40,9 @@ public sealed class PodDiskTests : IAsyncLifetime
 
     private PodDiskGuard Disks => new(Paths, _world, (_, _) => Task.FromResult<string?>(Upper));
 
-    public Task InitializeAsync() => Task.FromResult(Directory.CreateDirectory(Upper).Parent!.CreateSubdirectory("work"));
+    public async ValueTask InitializeAsync() => await Task.FromResult(Directory.CreateDirectory(Upper).Parent!.CreateSubdirectory("work"));
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         VolumeFolders.Unmount(Paths.Root);
         await _world.DisposeAsync();

@@ -28,7 +28,7 @@ public sealed class KubeletRequestTests : IAsyncLifetime
     private LoopbackServer _kubelet = null!;
     private LoopbackServer _front = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         using var authority = CertificateAuthority.Create("test-ca");
         string trusted = Path.Combine(_folder, "ca.crt");
@@ -40,7 +40,7 @@ public sealed class KubeletRequestTests : IAsyncLifetime
         _client.BaseAddress = _front.Address;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _front.DisposeAsync();

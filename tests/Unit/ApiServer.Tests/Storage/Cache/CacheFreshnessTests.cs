@@ -23,7 +23,7 @@ public sealed class CacheFreshnessTests : IAsyncLifetime
     private CacheFreshness? _freshness;
     private Task _following = Task.CompletedTask;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(_store);
@@ -48,7 +48,7 @@ public sealed class CacheFreshnessTests : IAsyncLifetime
         _following = _feed.RunAsync(_end.Token);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
         await _following;

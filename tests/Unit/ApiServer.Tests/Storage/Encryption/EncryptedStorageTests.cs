@@ -35,7 +35,7 @@ public sealed class EncryptedStorageTests : IAsyncLifetime
 
     private string Plugin => $"{{kms: {{apiVersion: v2, name: vault, endpoint: 'unix://{_files["kms.sock"]}', timeout: 1m}}}}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton<SilentStore>().AddSingleton<SilentKv>().AddSingleton(_kms).AddRouting().AddGrpc();
@@ -51,7 +51,7 @@ public sealed class EncryptedStorageTests : IAsyncLifetime
         await _app.StartAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _servers.ForEach(s => s.Dispose());
         await _app.DisposeAsync();

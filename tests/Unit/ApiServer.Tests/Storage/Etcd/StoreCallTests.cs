@@ -4,7 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 namespace MiniKube.ApiServer.Tests.Storage.Etcd;
 
 /// <summary>A slow member is waited for, one that hangs is bypassed, and only a store without a leader is down.</summary>
-public sealed class StoreCallTests : IAsyncLifetime, IDisposable
+public sealed class StoreCallTests : IAsyncLifetime
 {
     /// <summary>More probes than fit into all timeouts of these tests.</summary>
     private const int ManyProbes = 10;
@@ -15,17 +15,16 @@ public sealed class StoreCallTests : IAsyncLifetime, IDisposable
     private readonly TaskCompletionSource _held = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private StoreConnection? _connection;
 
-    public Task InitializeAsync() => Task.WhenAll(_members.Select(member => member.StartAsync()));
+    public async ValueTask InitializeAsync() => await Task.WhenAll(_members.Select(member => member.StartAsync()));
 
-    public void Dispose() => _connection?.Dispose();
-
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _connection?.Dispose();
         foreach (ScriptedMember member in _members)
         {
             await member.DisposeAsync();
         }
+        _connection?.Dispose();
     }
 
     [Fact]

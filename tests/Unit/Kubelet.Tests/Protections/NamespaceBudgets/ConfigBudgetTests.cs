@@ -7,9 +7,9 @@ public sealed class ConfigBudgetTests : IAsyncLifetime
     private static readonly Cri.ContainerConfig Large = new() { Metadata = new() { Name = "main" }, Args = { new string('x', 8_000_000) } };
     private readonly WorkerWorld _world = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _world.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _world.DisposeAsync();
 
     [Fact]
     public void A_full_namespace_leaves_room_for_small_pods_restarts_and_other_namespaces()

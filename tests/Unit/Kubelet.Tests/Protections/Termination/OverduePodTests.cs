@@ -7,9 +7,9 @@ public sealed class OverduePodTests : IAsyncLifetime
 {
     private readonly WorkerWorld _world = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _world.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _world.DisposeAsync();
 
     [Fact]
     public async Task A_pod_that_blocks_the_runtime_is_killed_without_waiting_for_it()

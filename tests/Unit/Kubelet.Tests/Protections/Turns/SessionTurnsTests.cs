@@ -20,7 +20,7 @@ public sealed class SessionTurnsTests : IAsyncLifetime
     private readonly ServedPods _pods = new();
     private WebApplication _app = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _pods.World.Runtime.SandboxAddress = "127.0.0.1";
         await _pods.RunAsync(ServedPods.Pod("a", "web"), ServedPods.Pod("b", "web"));
@@ -34,7 +34,7 @@ public sealed class SessionTurnsTests : IAsyncLifetime
             new ServerLimits(new InputTurns(_turns)), null!, null!, null!).Map(_app);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _app.DisposeAsync();
         await _pods.DisposeAsync();
