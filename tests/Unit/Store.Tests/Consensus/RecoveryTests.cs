@@ -5,7 +5,9 @@ namespace MiniKube.Store.Tests.Consensus;
 /// <summary>A member starts from the newest valid snapshot that the log refers to, and every entry after it.</summary>
 public sealed class RecoveryTests
 {
-    private const int Puts = 200;
+    private const int MinPuts = 200;
+
+    private int _puts;
 
     [Fact]
     public async Task A_damaged_newest_snapshot_loses_nothing()
@@ -23,7 +25,7 @@ public sealed class RecoveryTests
     {
         await using var cluster = await StoppedAsync();
         string newest = Files(cluster)[^1];
-        File.Copy(newest, Path.Combine(Path.GetDirectoryName(newest)!, $"{Puts * 10:x16}.snap"));
+        File.Copy(newest, Path.Combine(Path.GetDirectoryName(newest)!, $"{_puts * 10:x16}.snap"));
         await HasEverythingAsync(cluster);
     }
 
@@ -52,21 +54,21 @@ public sealed class RecoveryTests
         await TestCluster.EventuallyAsync(() => cluster.Hosts[1].LeaderChanges.Any(change => change.Leader == 1));
     }
 
-    private static async Task<TestCluster> StoppedAsync()
+    private async Task<TestCluster> StoppedAsync()
     {
         var cluster = new TestCluster(1, snapshotCount: 30);
         await cluster.StartAllAsync();
-        for (int i = 0; i < Puts; i++) await TestCluster.PutAsync(cluster.Hosts[1], $"v{i}");
-        await TestCluster.EventuallyAsync(() => Files(cluster).Length > 1);
+        // Only a put starts a snapshot, and not while the one before it is still being written.
+        while (_puts < MinPuts || Files(cluster).Length < 2) await TestCluster.PutAsync(cluster.Hosts[1], $"v{_puts++}");
         await cluster.StopAsync(1);
         return cluster;
     }
 
-    private static async Task HasEverythingAsync(TestCluster cluster)
+    private async Task HasEverythingAsync(TestCluster cluster)
     {
         await cluster.StartAllAsync();
         await cluster.Hosts[1].ReadIndexAsync(CancellationToken.None);
-        Assert.Equal(Enumerable.Range(0, Puts).Select(i => $"v{i}"), cluster.Machines[1].Items);
+        Assert.Equal(Enumerable.Range(0, _puts).Select(i => $"v{i}"), cluster.Machines[1].Items);
         Assert.Equal(1, cluster.Machines[1].Restores);
     }
 
