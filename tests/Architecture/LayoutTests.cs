@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using MiniKube.Architecture.Tests.Folders;
 
 namespace MiniKube.Architecture.Tests;
 
@@ -17,7 +16,6 @@ public sealed partial class LayoutTests
         var offending = Repository.SourceFiles()
             .Select(f => (File: Repository.Relative(f), Namespace: NamespaceLine().Match(File.ReadAllText(f)).Groups[1].Value))
             .Where(f => f.Namespace.Length > 0 && f.Namespace != Expected(f.File))
-            .Where(f => !Array.Exists(Exceptions.KeptNamespaces, kept => kept.File == f.File))
             .Select(f => $"{f.File}: {f.Namespace}");
         Assert.Empty(offending);
     }
@@ -49,9 +47,15 @@ public sealed partial class LayoutTests
     private static bool IsLongCode(string line) =>
         line.Length > LongestLine && !line.Contains('"', StringComparison.Ordinal) && !char.IsLetterOrDigit(line[^1]) && line[^1] != '.';
 
-    /// <summary>The namespace of the package for tests is its name, <c>MiniKube.Testing</c>.</summary>
-    private static string Expected(string file) => "MiniKube." + Path.GetDirectoryName(file)!.Replace("src/", "", StringComparison.Ordinal)
-        .Replace("Testing/Library", "Testing", StringComparison.Ordinal).Replace('/', '.');
+    /// <summary>The manual shows the public types of the package for tests in one namespace, which is the package's name.</summary>
+    private static string Expected(string file)
+    {
+        var isOfPackage = file.StartsWith("src/Testing/Library/", StringComparison.Ordinal);
+        var lines = File.ReadLines(Path.Combine(Repository.Root, file));
+        if (isOfPackage && lines.Any(line => line.StartsWith("public ", StringComparison.Ordinal))) return "MiniKube.Testing";
+        return "MiniKube." + Path.GetDirectoryName(file)!.Replace("src/", "", StringComparison.Ordinal)
+            .Replace("Testing/Library", "Testing", StringComparison.Ordinal).Replace('/', '.');
+    }
 
     [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
     private static partial Regex NamespaceLine();

@@ -36,8 +36,8 @@ public sealed partial class PortabilityTests
     /// <summary>The project <c>Cluster</c> runs clusters on Linux. The host takes only these parts of it.</summary>
     private static readonly string[] UsedOfCluster =
     [
-        "Layout/", "Manifests/", "Pki/", "Simulated/Loopback", "ClusterPaths.cs", "Processes/DotnetSettings", "Kinds/Local/LocalPlan",
-        "Kinds/Local/LocalTopology", "Kinds/Simulated/SimulatedPlan", "Kinds/Simulated/SimulatedTopology",
+        "Layout/", "Manifests/", "Pki/", "Planning/", "Simulated/Loopback", "ClusterPaths.cs", "Processes/DotnetSettings",
+        "Kinds/Local/LocalPlan", "Kinds/Simulated/SimulatedPlan",
     ];
 
     /// <summary>Of the kubelet, the host takes only the protocols of logs and commands.</summary>
@@ -49,7 +49,6 @@ public sealed partial class PortabilityTests
     /// <summary>The files whose calls the host does not reach when it serves the library, and what the calls are for.</summary>
     private static readonly Dictionary<string, string> NotReached = new()
     {
-        ["ClusterPaths.cs"] = "Delete, which the host does not call",
         ["DrillProcess.cs"] = "scheduled backups, which the host switches off",
         ["NodeCniPrograms.cs"] = "real nodes, which the host does not have",
         ["PacketTap.cs"] = "the network of a sandbox, which the library uses only on Linux",
@@ -83,7 +82,7 @@ public sealed partial class PortabilityTests
             .Select(file => (Path.GetFileName(file), Comment().Replace(File.ReadAllText(file), "")));
 
     private static bool IsUsed(string file) => IsUsed(file, "src/Machinery/Cluster/", UsedOfCluster)
-        && IsUsed(file, "src/Node/Kubelet/", UsedOfKubelet);
+        && IsUsed(file, "src/Node/Kubelet/", UsedOfKubelet) && IsUsed(file, "src/Testing/Library/", ["Protocol/"]);
 
     private static bool IsUsed(string file, string project, string[] parts) =>
         file.Split(project) is not [_, var inProject] || parts.Any(used => inProject.StartsWith(used, StringComparison.Ordinal));

@@ -46,7 +46,7 @@ public sealed class ReferenceTests
         ["mk-testing-host"] =
         [
             "mk-store", "mk-apiserver", "mk-scheduler", "mk-controller-manager", "mk-simulator", "mk-cloud-controller-manager",
-            "mk-kubelet", "Cluster", "Controllers", "Client", "Api", "Protos", "Hosting", "Limits",
+            "mk-kubelet", "MiniKube.Testing", "Cluster", "Controllers", "Client", "Api", "Protos", "Hosting", "Limits",
         ],
         ["MiniKube.Testing"] = [],
         ["MiniKube.Generator"] = [],
