@@ -1,5 +1,6 @@
 using MiniKube.Addons.Gateway.Planning;
 using MiniKube.Gateway.Tests.World;
+using MiniKube.Machinery.Api.Rules;
 using static MiniKube.Gateway.Tests.World.Manifests;
 
 namespace MiniKube.Gateway.Tests;
@@ -8,6 +9,12 @@ namespace MiniKube.Gateway.Tests;
 public sealed class MovedRouteTests(Backends backends) : GatewayWorld(backends)
 {
     private const string ToA = "backendRefs: [{name: a, port: 80}]";
+
+    [Theory]
+    [InlineData("konghq.com/protocols", "https")]
+    [InlineData("nginx.ingress.kubernetes.io/force-ssl-redirect", "true")]
+    public void An_annotation_that_only_an_Ingress_honours_closes_a_route(string key, string value) =>
+        Assert.Equal([key], IngressAccessControl.UnenforcedOnRoute(new Dictionary<string, string> { [key] = value }));
 
     [Fact]
     public async Task A_backend_with_a_BackendTLSPolicy_gets_no_unencrypted_request()

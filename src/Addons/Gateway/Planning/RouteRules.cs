@@ -18,7 +18,7 @@ internal sealed class RouteRules
         (_route, _state) = (route, state);
         var rules = route.Spec!.Rules.DefaultIfEmpty(new RouteRule()).ToList();
         var ofRoute = Problem.OfUnknown("UnsupportedValue", [route.Spec, .. route.Spec.ParentRefs])
-            ?? Problem.OfUnenforced("UnsupportedValue", IngressAccessControl.Unenforced(route.Annotations));
+            ?? Problem.OfUnenforced("UnsupportedValue", IngressAccessControl.UnenforcedOnRoute(route.Annotations));
         List<Problem> problems = [];
         foreach (var (index, rule) in rules.Index())
         {

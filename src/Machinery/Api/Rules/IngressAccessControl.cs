@@ -41,6 +41,10 @@ public static partial class IngressAccessControl
     public static IReadOnlyList<string> Unenforced(Service service) =>
         [.. KeysWith(AnnotationEffect.Rule, service.Annotations).Where(IsReadFromServices).Except(IngressSettings.ProtocolKeysOf(service))];
 
+    /// <summary>No annotation is enforced on a route.</summary>
+    public static IReadOnlyList<string> UnenforcedOnRoute(IReadOnlyDictionary<string, string> annotations) =>
+        [.. KeysWith(AnnotationEffect.Rule, annotations)];
+
     /// <summary>It includes the keys of <see cref="NginxAccess"/>, which are enforced only for Ingresses.</summary>
     public static IReadOnlyList<string> Unenforced(IReadOnlyDictionary<string, string> annotations) =>
         [.. KeysWith(AnnotationEffect.Rule, annotations).Except(new IngressSettings(annotations).Keys)];
