@@ -20,6 +20,8 @@ internal readonly record struct ClusterIdentity(ulong Id, DateTimeOffset? Restor
 /// <param name="Backups">Newest first, and not empty.</param>
 internal sealed record BackedUpCluster(IReadOnlyList<BackupRecord> Backups)
 {
+    private static readonly TimeSpan DefaultInterval = TimeSpan.FromHours(1);
+
     public BackupRecord Newest => Backups[0];
 
     public ulong Id => Newest.ClusterId;
@@ -51,7 +53,7 @@ internal sealed record BackedUpCluster(IReadOnlyList<BackupRecord> Backups)
     /// <summary>Whether it started after the other's last backup, and was restored from the other or from one of its ancestors.</summary>
     public bool Succeeds(BackedUpCluster other)
     {
-        if (StartedAt < other.Newest.TakenAt)
+        if (StartedAt < other.Newest.TakenAt || MayRunBeside(other))
         {
             return false;
         }
@@ -60,5 +62,14 @@ internal sealed record BackedUpCluster(IReadOnlyList<BackupRecord> Backups)
         var wasRestoredEarlier = Ancestors.Count == 0 && Newest.Revision >= RestoredRevision.FixedStep;
         var hasUnknownParent = wasRestoredEarlier || Ancestors is [0, ..];
         return hasUnknownParent || Ancestors.Intersect([other.Id, .. other.Ancestors]).Any();
+    }
+
+    /// <summary>A practice copy on other machines looks like a successor until the real cluster's next backup is overdue.</summary>
+    private bool MayRunBeside(BackedUpCluster other)
+    {
+        var isElsewhere = Newest.Hosts is not null && other.Newest.Hosts?.Intersect(Newest.Hosts).Any() == false;
+        var interval = other.Backups.Count > 1 ? other.Backups[0].TakenAt - other.Backups[1].TakenAt : TimeSpan.Zero;
+        var overdueAt = other.Newest.TakenAt + (2 * (interval > DefaultInterval ? interval : DefaultInterval));
+        return isElsewhere && Newest.TakenAt < overdueAt;
     }
 }

@@ -32,6 +32,13 @@ public sealed class BackupChoiceTests
     public void A_practice_copy_with_the_newest_backup_is_not_taken_silently() => Assert.Equal(["b-30", "a-4"], Offered(
         Backup(Original, 4), Descendant(Restored, 30, restoredAt: 3, Original)));
 
+    [Theory]
+    [InlineData(2, "b-2", "a-1")]
+    [InlineData(4, "b-4")]
+    public void A_copy_on_other_machines_is_a_successor_only_when_the_original_is_overdue(int hour, params string[] offered) =>
+        Assert.Equal(offered, Offered(Backup(Original, 1) with { Hosts = ["10.0.0.1"] },
+            Descendant(Restored, hour, restoredAt: 2, Original) with { Hosts = ["10.0.0.2"] }));
+
     [Fact]
     public void A_new_cluster_does_not_succeed_an_unrelated_one() =>
         Assert.Equal(["c-2", "a-1"], Offered(Backup(Original, 1), Backup(Third, 2)));

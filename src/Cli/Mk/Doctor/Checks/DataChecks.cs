@@ -49,8 +49,12 @@ internal static class DataChecks
                     "That cluster has run at the same time as this one. Neither deletes the other's backups, "
                         + "and a restore asks which to take.",
                     $"give one of the clusters another place; {delete}")
-                : new Finding(Severity.Note, title, "They take up space, because a cluster deletes only its own backups.", delete);
+                : Predecessor(title, mayRun: facts.Now - other.LastBackup < TimeSpan.FromDays(2));
         }
+
+        Finding Predecessor(string title, bool mayRun) => mayRun
+            ? new(Severity.Note, title, "That cluster may still be running, for example if this one is a practice copy.", "keep them")
+            : new(Severity.Note, title, "They take up space, because a cluster deletes only its own backups.", delete);
     }
 
     /// <summary>Members that share a disk are one finding.</summary>
