@@ -6,6 +6,7 @@ namespace MiniKube.ControlPlane.Store.Consensus;
 /// <summary>Which members have room on their disks.</summary>
 public sealed partial class ConsensusHost : IDiskReports
 {
+    private volatile bool _hasAlarm;
     private volatile ulong[] _withoutRoom = [];
 
     bool IDiskReports.IsDiskFull
@@ -21,7 +22,9 @@ public sealed partial class ConsensusHost : IDiskReports
 
     IReadOnlyCollection<ulong> IDiskReports.WithoutRoom => _withoutRoom;
 
-    bool IPeerReports.HasRoom => !_disk.Pace.IsFull && !_core.IsStuck;
+    bool IDiskReports.HasAlarm { set => _hasAlarm = value; }
+
+    bool IPeerReports.HasRoom => !_disk.Pace.IsFull && !(_hasAlarm ? _core.IsAside : _core.IsStuck);
 
     private bool HasMajorityWithRoom => OtherVoters.Except(_withoutRoom).Count() > Members.Members.Count(m => !m.IsLearner) / 2;
 

@@ -7,6 +7,10 @@ internal interface IDiskReports
     /// <summary>Whether this member's disk is full. It then stands for election late, and tells the others when they ask.</summary>
     bool IsDiskFull { set; }
 
+    /// <summary>Whether this member has raised the NOSPACE alarm. While it stands aside it cannot clear the alarm, so it then tells the
+    /// others that it has no room, and the leader clears it.</summary>
+    bool HasAlarm { set; }
+
     /// <summary>Whether the other members that had room at the last <see cref="AskOthersAsync"/> are a majority of the store.</summary>
     bool HasMajorityWithRoom { get; }
 

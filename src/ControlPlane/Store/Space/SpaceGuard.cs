@@ -92,6 +92,7 @@ internal sealed class SpaceGuard
     internal async Task CheckAsync(CancellationToken cancellationToken)
     {
         var wasRaised = OwnAlarm(); // first: an alarm that is disarmed from here on is not raised again for what is measured now
+        Disks?.HasAlarm = wasRaised;
         var reading = wasRaised ? _read() : await MeasureAsync(cancellationToken);
         Note(reading);
         if (reading.DiskShortage is { } shortage) await HandleShortageAsync(shortage, wasRaised, cancellationToken);
