@@ -16,12 +16,24 @@ public sealed class ComponentFlagTests : IDisposable
     public void Dispose() => Directory.Delete(_paths.Root, recursive: true);
 
     [Fact]
+    public void Another_issuer_of_tokens_keeps_the_tokens_of_running_pods_valid()
+    {
+        const string Issuer = "--service-account-issuer=";
+        var spec = Component.All.Single(c => c.Kind == ProcessKind.ApiServer).WithFlags(new ClusterSpec(), [Issuer + "https://oidc.test"]);
+
+        var server = spec.Plan.Processes(new ClusterPaths("/state")).First(p => p.Kind == ProcessKind.ApiServer);
+
+        Assert.Equal([Issuer + "https://oidc.test", Issuer + "https://kubernetes.default.svc.cluster.local"],
+            server.Arguments.Where(flag => flag.StartsWith(Issuer, StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void The_users_flags_replace_ours_in_their_component_only()
     {
         string[] flags = ["--cluster-dns=10.0.0.1", "--cluster-dns=10.0.0.2"];
         Kubelet.WithFlags(new(), flags).Save(_paths);
 
-        Assert.All(ClusterLayout.Plan(ClusterSpec.Load(_paths)!, _paths), p => Assert.Equal(
+        Assert.All(ClusterSpec.Load(_paths)!.Plan.Processes(_paths), p => Assert.Equal(
             p.Kind == ProcessKind.Kubelet ? flags : [], p.Arguments.Where(a => a.StartsWith("--cluster-dns", StringComparison.Ordinal))));
     }
 
@@ -31,7 +43,7 @@ public sealed class ComponentFlagTests : IDisposable
         const string Taint = "--register-with-taints=gpu:NoSchedule";
         var spec = new ClusterSpec { Layout = "kubeadm", Stores = 1, ApiServers = 1, Schedulers = 1, ControllerManagers = 1 };
 
-        var kubelet = ClusterLayout.Plan(Kubelet.WithFlags(spec, [Taint]), _paths).Single(p => p.Name == "kubelet-control-plane-1");
+        var kubelet = Kubelet.WithFlags(spec, [Taint]).Plan.Processes(_paths).Single(p => p.Name == "kubelet-control-plane-1");
 
         Assert.Equal([KubeletProcess.ControlPlaneTaint, Taint],
             kubelet.Arguments.Where(a => a.Contains("taints", StringComparison.Ordinal)));
@@ -59,7 +71,7 @@ public sealed class ComponentFlagTests : IDisposable
     {
         _paths.CreateFolders();
         if (!isNew) Saved.Save(_paths);
-        var wanted = new LocalCluster(Kubelet.WithFlags(Saved, ["--max-pods=-1"]), _paths, TimeProvider.System);
+        var wanted = TestKinds.Cluster(Kubelet.WithFlags(Saved, ["--max-pods=-1"]), _paths, TimeProvider.System);
         var change = new FlagChange(wanted, isNew ? null : Saved, new Progress(TextWriter.Null, TimeProvider.System));
         var starts = 0;
 

@@ -26,7 +26,7 @@ internal static class FlagMerge
     public static List<string> Apply(IReadOnlyList<string> saved, IReadOnlyList<string> values, IReadOnlyList<string> defaults)
     {
         var flags = values.Where(value => value is not ListChange.None).Select(value => "--" + value.TrimStart('-'));
-        var given = flags.ToLookup(NameOf, StringComparer.Ordinal);
+        var given = WithoutOverruled([.. flags]).ToLookup(NameOf, StringComparer.Ordinal);
         var kept = values.Contains(ListChange.None, StringComparer.Ordinal) ? [] : saved;
 
         List<string> merged = [];
@@ -45,10 +45,12 @@ internal static class FlagMerge
         return merged;
     }
 
-    /// <summary>A list with <c>*</c> and exceptions adds to an earlier list with <c>*</c>. Any other list names all that run.</summary>
+    /// <summary>Exceptions add to an earlier list with <c>*</c>. Any other list names all that run.</summary>
     public static List<string> MergeControllers(IReadOnlyList<string> saved, IReadOnlyList<string> given)
     {
-        var addsExceptions = given.Count > 1 && given.Contains("*", StringComparer.Ordinal) && saved.Contains("*", StringComparer.Ordinal);
+        var hasExceptions = given.Count > 1 && given.Contains("*", StringComparer.Ordinal);
+        var isOnlyExceptions = given.All(item => item.StartsWith('-'));
+        var addsExceptions = (hasExceptions || isOnlyExceptions) && saved.Contains("*", StringComparer.Ordinal);
         var keepsSaved = addsExceptions || given.All(ListChange.IsRemoval);
         return ListChange.Merge(keepsSaved ? saved : [], given, (value, entry) => NamesItem(Controllers, value, entry));
     }
@@ -91,7 +93,11 @@ internal static class FlagMerge
         return FlagsOf(name, items);
     }
 
-    /// <summary>The API server refuses a plugin that is both enabled and disabled, so the newer choice replaces the saved one.</summary>
+    /// <summary>Takes a plugin out of a flag if a later flag says the opposite, as when the command line follows a file.</summary>
+    private static IEnumerable<string> WithoutOverruled(List<string> flags) => flags.SelectMany((flag, index) =>
+        WithoutOpposites(NameOf(flag), [flag], flags.Skip(index + 1).ToLookup(NameOf, StringComparer.Ordinal)));
+
+    /// <summary>The API server disables a plugin that is in both lists, so the newer choice replaces the saved one.</summary>
     private static List<string> WithoutOpposites(string name, List<string> saved, ILookup<string, string> given)
     {
         if (name is not (EnabledPlugins or DisabledPlugins))

@@ -52,7 +52,7 @@ public sealed record Component(string Name, ProcessKind Kind, IReadOnlyList<stri
     /// <summary>Adds the user's flags. Ours of the same names are removed, because a repeated flag would extend a list. The taint of the
     /// control plane stays beside the user's taints.</summary>
     internal static ProcessSpec Apply(ProcessSpec process, ClusterPlan plan) =>
-        All.FirstOrDefault(c => c.Kind == process.Kind)?.FlagsIn(plan) is [_, ..] flags
+        All.FirstOrDefault(c => c.Kind == process.Kind)?.FlagsIn(plan.Spec) is [_, ..] flags
             ? process with
             {
                 Arguments =
@@ -61,9 +61,16 @@ public sealed record Component(string Name, ProcessKind Kind, IReadOnlyList<stri
                         || !flags.Select(NameOf).Contains(NameOf(ours))),
                     .. process.Kind == ProcessKind.Kubelet ? KubeletProcess.YieldToFile([.. flags.Select(NameOf)], plan) : [],
                     .. flags,
+                    .. process.Arguments.Where(ours => IsExtended(ours, flags)),
                 ],
             }
             : process;
+
+    /// <summary>The user's issuers and keys come first and ours stay, so that the tokens of running pods remain valid.</summary>
+    private static bool IsExtended(string ours, IReadOnlyList<string> flags) =>
+        NameOf(ours) is "service-account-issuer" or "service-account-key-file"
+        && flags.Select(NameOf).Contains(NameOf(ours))
+        && !flags.Contains(ours);
 
     private static string NameOf(string flag) => flag.Split('=')[0].TrimStart('-');
 }
