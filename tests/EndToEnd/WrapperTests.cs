@@ -46,7 +46,7 @@ public sealed class WrapperTests : IAsyncLifetime
         (await RunAsync($"{AsUser} ./mk up --simulated")).MustSucceed().MustSay("uid 65534 runs up --simulated");
         (await RunAsync($"{AsUser} ./mk down")).MustFail().MustSay("needs root");
         var paths = new ClusterPaths($"{_folder}/home/.local/state/mk");
-        MachineFolder.Create(new LocalCluster(new SimulationSpec().ToCluster(), paths, TimeProvider.System));
+        MachineFolder.Create(TestKinds.Cluster(new SimulationSpec().ToCluster(), paths, TimeProvider.System));
         (await RunAsync($"chown -R 65534 ../home; {AsUser} ./mk down")).MustSucceed().MustSay("uid 65534 runs down");
         (await RunAsync($"{AsUser} ./mk down --state /nowhere")).MustFail().MustSay("needs root");
     }

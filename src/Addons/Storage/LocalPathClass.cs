@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Machinery.Client.Informers;

@@ -1,4 +1,5 @@
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster.Machine;
@@ -14,6 +15,6 @@ public static class Program
         Environment.SetEnvironmentVariable("PATH", LocalMachine.SearchPath(Environment.GetEnvironmentVariable("PATH")));
         StandardInput.Install();
         EscapingWriter.Install();
-        return await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System), args);
+        return await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System, MkKinds.Table), args);
     }
 }

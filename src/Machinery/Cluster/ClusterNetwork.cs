@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.Net;
+
 namespace MiniKube.Machinery.Cluster;
 
 /// <summary>The addresses and ports that are the same in every cluster, and the default IPv4 networks of pods and Services. Those of a
@@ -33,4 +36,12 @@ public static class ClusterNetwork
     public static string NodeNamespace(int node) => $"mk-node-{node}";
 
     public static int ApiServerPort(int n) => LoadBalancerPort + n;
+
+    /// <summary>The n-th address of a network.</summary>
+    public static string Address(string cidr, uint n)
+    {
+        var bytes = IPNetwork.Parse(cidr).BaseAddress.GetAddressBytes();
+        BinaryPrimitives.WriteUInt32BigEndian(bytes, BinaryPrimitives.ReadUInt32BigEndian(bytes) + n);
+        return new IPAddress(bytes).ToString();
+    }
 }

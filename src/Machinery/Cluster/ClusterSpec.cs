@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster;
@@ -101,10 +100,10 @@ public sealed record ClusterSpec
 
     /// <summary>The address of the Service <c>kubernetes</c>.</summary>
     [JsonIgnore]
-    public string KubernetesService => ClusterRanges.Address(ServiceCidr, 1);
+    public string KubernetesService => ClusterNetwork.Address(ServiceCidr, 1);
 
     [JsonIgnore]
-    public string ClusterDns => ClusterRanges.Address(ServiceCidr, 10);
+    public string ClusterDns => ClusterNetwork.Address(ServiceCidr, 10);
 
     [JsonIgnore]
     public bool HasStaticPods => Layout == "kubeadm";

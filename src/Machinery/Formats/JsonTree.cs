@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Machinery.Formats;
 
@@ -10,7 +9,7 @@ namespace MiniKube.Machinery.Formats;
 /// twenty times the size of a text in the array pool of the thread.</summary>
 public static class JsonTree
 {
-    internal const string NotUnicode = "invalid UTF-8 or unpaired surrogate in string";
+    public const string NotUnicode = "invalid UTF-8 or unpaired surrogate in string";
 
     /// <param name="repeated">Gets the names that an object has more than once; the last value counts. Null refuses them.</param>
     /// <exception cref="JsonException">The text is not JSON, nests deeper than <paramref name="maxDepth"/>, has too many values or a
@@ -28,7 +27,7 @@ public static class JsonTree
     /// <summary>The value that the reader stands on; it is left at the value's end.</summary>
     /// <param name="left">How many values there may be; lowered by those that are read.</param>
     /// <exception cref="JsonException">As for <see cref="Parse"/>.</exception>
-    internal static JsonNode? Read(ref Utf8JsonReader reader, ICollection<string>? repeated, ref int left)
+    public static JsonNode? Read(ref Utf8JsonReader reader, ICollection<string>? repeated, ref int left)
     {
         try
         {
@@ -41,7 +40,7 @@ public static class JsonTree
     }
 
     /// <exception cref="JsonException">There are more values than allowed.</exception>
-    internal static void Count(ref int left)
+    public static void Count(ref int left)
     {
         if (--left < 0) throw new JsonException($"more than {JsonLimits.ObjectValues} values");
     }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Options;
@@ -19,7 +20,7 @@ internal static class AgentProcess
         var paths = ClusterPaths.From(options.State);
         if (ClusterSpec.Load(paths) is not { Machine: not null } spec)
             throw new FlagException($"--state: {paths.Root} is not the state folder of `mk init` or `mk join`");
-        var cluster = new LocalCluster(spec, paths, time);
+        var cluster = new LocalCluster(MachineKind.Definition, spec, paths, time);
         var (log, settings) = (logs.CreateLogger("agent"), new KubeClientOptions { UserAgent = "mk-agent", LoggerFactory = logs });
         await using var client = spec.Machine.IsControlPlane
             ? KubeClient.FromKubeConfig(paths.AdminKubeconfig, settings)

@@ -4,7 +4,9 @@ using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Node.Agent.Logging;
 
@@ -51,14 +53,15 @@ internal sealed class ClusterFollower
         var (file, config) = (LoadBalancerProcess.ConfigFile(_paths), MachineBalancer.Config(list, _paths));
         if (RegularFiles.ReadEnd(file) != config) RegularFiles.Replace(file, config);
         await BalancerSocket.SendAsync(MachineBalancer.Socket(_paths), MachineBalancer.Commands(list), cancellationToken);
-        await MachineApiAddress.AdoptAsync(record.Settings.ApiAddress, _paths, _time, cancellationToken);
+        await MachineApiAddress.AdoptAsync(record.Settings.ApiAddress, MachineKind.Definition, _paths, _time, cancellationToken);
     }
 
     private async Task AddNamesAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
     {
         if (ClusterSpec.Load(_paths) is not { IsWorker: false } spec || !names.Except(spec.RequireMachine().TlsSans).Any())
             return;
-        await new MachineCertificates(spec, _paths, _time).AddNamesAsync(names, cancellationToken);
+        var cluster = new LocalCluster(MachineKind.Definition, spec, _paths, _time);
+        await new MachineCertificates(cluster).AddNamesAsync(names, cancellationToken);
         _log.CertificatesRenewed();
     }
 }

@@ -2,8 +2,10 @@ using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Node.Agent.Logging;
 
@@ -48,7 +50,8 @@ internal sealed class MachineUpkeep(ClusterPaths paths, KubeClient node, TimePro
 
     private async Task RenewAsync(ClusterSpec spec, CancellationToken cancellationToken)
     {
-        if (await new MachineCertificates(spec, paths, time).RenewDueAsync(node, cancellationToken)) log.CertificatesRenewed();
+        var cluster = new LocalCluster(MachineKind.Definition, spec, paths, time);
+        if (await new MachineCertificates(cluster).RenewDueAsync(node, cancellationToken)) log.CertificatesRenewed();
     }
 
     private async Task RestoreRulesAsync(ClusterSpec spec, CancellationToken cancellationToken)

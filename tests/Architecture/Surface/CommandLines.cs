@@ -10,8 +10,10 @@ internal static partial class CommandLines
     /// <summary>The commands and flags of <c>mk</c> under all their names, including hidden ones.</summary>
     public static IEnumerable<Entry> OfMk(string assembly)
     {
-        var tree = BuiltAssembly.Load(assembly).GetType("MiniKube.Cli.Mk.Commands.CommandTree", throwOnError: true)!;
-        return Walk("mk", (Command)tree.GetMethod("Build", [typeof(TimeProvider)])!.Invoke(null, [TimeProvider.System])!, []);
+        var mk = BuiltAssembly.Load(assembly);
+        var kinds = mk.GetType("MiniKube.Cli.Mk.Kinds.MkKinds", throwOnError: true)!.GetProperty("Table")!.GetValue(null);
+        var tree = mk.GetType("MiniKube.Cli.Mk.Commands.CommandTree", throwOnError: true)!;
+        return Walk("mk", (Command)tree.GetMethod("Build")!.Invoke(null, [TimeProvider.System, kinds])!, []);
     }
 
     /// <summary>The flags that the help of a component's command lists.</summary>

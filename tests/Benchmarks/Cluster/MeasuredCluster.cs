@@ -3,6 +3,8 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Coordination;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Kinds.Local;
+using MiniKube.Machinery.Cluster.Kinds.Simulated;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -48,14 +50,16 @@ internal sealed class MeasuredCluster(ClusterBenchmarkOptions options) : IAsyncD
     /// <summary>Starts what is not running, and waits until every process is healthy.</summary>
     public async Task HealAsync()
     {
-        await Open().StartAsync(new Progress(TextWriter.Null, TimeProvider.System), default);
-        while (!(await Open().ReadStatusAsync(TimeSpan.Zero, default)).All(p => p.IsHealthy))
+        var cluster = Open();
+        await cluster.Kind.Lifecycle.StartAsync(cluster, new Progress(TextWriter.Null, TimeProvider.System), default);
+        while (!(await Open().Monitor.ReadStatusAsync(TimeSpan.Zero, default)).All(p => p.IsHealthy))
             await Task.Delay(TimeSpan.FromMilliseconds(500));
     }
 
     /// <summary>The store member that leads.</summary>
     public async Task<string> StoreLeaderAsync() =>
-        (await Open().ReadStatusAsync(TimeSpan.Zero, default)).First(p => p.Process.Kind == ProcessKind.Store && p.IsLeader).Process.Name;
+        (await Open().Monitor.ReadStatusAsync(TimeSpan.Zero, default)).First(p => p.Process.Kind == ProcessKind.Store && p.IsLeader)
+            .Process.Name;
 
     /// <summary>The holder of a Lease in kube-system.</summary>
     public static async Task<string> HolderAsync(KubeClient client, string lease, CancellationToken cancellationToken) =>
@@ -102,5 +106,5 @@ internal sealed class MeasuredCluster(ClusterBenchmarkOptions options) : IAsyncD
         }
     }
 
-    private LocalCluster Open() => LocalCluster.Open(_paths, TimeProvider.System);
+    private LocalCluster Open() => new KindTable(LocalKind.Definition, SimulatedKind.Definition).Open(_paths, TimeProvider.System);
 }

@@ -2,6 +2,7 @@ using MiniKube.Benchmarks.Scale.Measuring;
 using MiniKube.Benchmarks.Scale.Processes;
 using MiniKube.Benchmarks.Scale.Results;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Lifecycle;
 
 namespace MiniKube.Benchmarks.Scale;
 
@@ -46,7 +47,7 @@ internal sealed class ScaleRun(ScaleOptions options, Side side, RunResult result
             if (isKept) Saving = Save(new SavedCluster(options.Nodes, options.Pods, layout.Ports), paths, parent);
         });
         result.Ending = await _ending.Task;
-        if (!isKept && Directory.Exists(paths.Root)) paths.Delete();
+        if (!isKept && Directory.Exists(paths.Root)) StateFolder.Delete(paths);
     }
 
     public void Dispose() => _stop.Dispose();

@@ -23,7 +23,7 @@ internal sealed class LargeSimulation(SimulatedCluster cluster, int nodes)
         var created = await cluster.MkAsync("create deployment web --image=nginx --replicas=100");
         Print("then a Deployment of 100 pods", created + await cluster.MkAsync("rollout status deployment/web"), "s");
         await Task.Delay(Settling, Scratch.Interrupted);
-        var host = (await cluster.Open().ReadStatusAsync(idle, Scratch.Interrupted))[0];
+        var host = (await cluster.Open().Monitor.ReadStatusAsync(idle, Scratch.Interrupted))[0];
         Print("CPU of the idle host", host.CpuPercent!.Value, "% of one core");
         Print("memory of the idle host", host.ResidentBytes!.Value / (1024.0 * 1024), "MB");
         Print("mk status", await cluster.MkAsync("status"), "s");

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Kinds.Local;
+using MiniKube.Machinery.Cluster.Kinds.Simulated;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -11,7 +13,7 @@ internal sealed class SimulatedCluster(string mk, string folder) : IAsyncDisposa
 {
     private readonly ClusterPaths _paths = new(Directory.CreateDirectory(folder).FullName);
 
-    public LocalCluster Open() => LocalCluster.Open(_paths, TimeProvider.System);
+    public LocalCluster Open() => new KindTable(LocalKind.Definition, SimulatedKind.Definition).Open(_paths, TimeProvider.System);
 
     public Task<double> MkAsync(string arguments) => RunAsync(mk, arguments, Scratch.Interrupted);
 

@@ -17,7 +17,7 @@ public sealed class LocalClusterFixture : IAsyncLifetime
 
     public static ClusterPaths Paths { get; } = new("/var/lib/mk-e2e") { Binaries = TestedPrograms.Bundle };
 
-    public static LocalCluster Cluster => LocalCluster.Open(Paths, TimeProvider.System);
+    public static LocalCluster Cluster => TestKinds.Table.Open(Paths, TimeProvider.System);
 
     /// <summary>True while tests run side by side.</summary>
     public bool IsShared { get; set; }

@@ -38,7 +38,7 @@ public sealed class PackageFixture : IAsyncLifetime
             await BuildAsync("testing", folder);
     }
 
-    public async ValueTask DisposeAsync() => await Given is not null ? Task.CompletedTask : Shell.RunAsync($"rm -rf {Folder}");
+    public async ValueTask DisposeAsync() => await (Given is not null ? Task.CompletedTask : Shell.RunAsync($"rm -rf {Folder}"));
 
     private static async Task BuildAsync(string kinds, string folder)
     {

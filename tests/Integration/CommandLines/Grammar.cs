@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 
 namespace MiniKube.Integration.Tests.CommandLines;
 
@@ -21,7 +22,7 @@ internal sealed partial class Grammar
     public Grammar(int seed, IReadOnlyList<string> only)
     {
         _random = new Random(seed);
-        _verbs = [.. Verbs(CommandTree.Build(TimeProvider.System), "")
+        _verbs = [.. Verbs(CommandTree.Build(TimeProvider.System, MkKinds.Table), "")
             .Where(v => only.Count == 0 || only.Any(name => $"{v.Path} ".StartsWith($"{name} ", StringComparison.Ordinal)))];
         if (_verbs.Count == 0) throw new ArgumentException($"mk and kubectl have no command {string.Join(" or ", only)} to compare");
         _verbs.AddRange(

@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using Microsoft.Win32.SafeHandles;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Cli.Mk.Printing;
 
 namespace MiniKube.Integration.Tests.CommandLines;
@@ -65,7 +66,7 @@ internal sealed class MkClient(HttpClient server) : Client(server)
     {
         try
         {
-            return await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System), words);
+            return await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System, MkKinds.Table), words);
         }
         catch (Exception e)
         {

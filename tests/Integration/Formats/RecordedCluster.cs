@@ -50,7 +50,7 @@ internal sealed class RecordedCluster : IAsyncDisposable
     {
         var spec = ClusterSpec.Load(Paths)!;
         var port = Ports.Take();
-        IssueCertificates(PkiPlan.Local(spec) with { ServerUrl = $"https://127.0.0.1:{port}" });
+        IssueCertificates(spec.Plan.Certificates with { ServerUrl = $"https://127.0.0.1:{port}" });
         var server = spec.Simulation is null ? StartServers(port, apiServerFlags) : await StartHostAsync(port);
         var client = KubeClient.FromKubeConfig(Paths.AdminKubeconfig, new KubeClientOptions { Timeout = TimeSpan.FromMinutes(5) });
         await server.WaitUntilAsync(() => IsReadyAsync(client));
@@ -113,7 +113,7 @@ internal sealed class RecordedCluster : IAsyncDisposable
 
     private ChildProcess Start(ProcessKind kind, params string[] replacements)
     {
-        var planned = LocalCluster.Open(Paths, TimeProvider.System).Processes.Single(p => p.Spec.Kind == kind);
+        var planned = TestKinds.Table.Open(Paths, TimeProvider.System).Processes.Single(p => p.Spec.Kind == kind);
         var kept = planned.Spec.Arguments.Where(flag => replacements.All(r => r.Split('=')[0] != flag.Split('=')[0]));
 
         // The background jobs of a shell ignore SIGQUIT, and pass that on.

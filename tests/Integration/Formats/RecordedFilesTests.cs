@@ -34,7 +34,7 @@ public sealed class RecordedFilesTests
 
         var spec = ClusterSpec.Load(paths)!;
         paths.CreateFolders();
-        new ClusterPki(paths, new FakeTimeProvider(authority.NotBefore.ToUniversalTime().AddDays(2))).Ensure(PkiPlan.Local(spec));
+        new ClusterPki(paths, new FakeTimeProvider(authority.NotBefore.ToUniversalTime().AddDays(2))).Ensure(spec.Plan.Certificates);
 
         Assert.Empty(StoredFormatTests.Missing(settings, JsonSerializer.SerializeToNode(spec, JsonSerializerOptions.Web), "cluster.json"));
         Assert.Empty(keys.Except(Keys()));

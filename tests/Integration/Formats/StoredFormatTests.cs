@@ -63,7 +63,7 @@ public sealed class StoredFormatTests
         await using var cluster = new RecordedCluster();
         await cluster.UnpackAsync(recording);
         var (paths, spec) = (cluster.Paths, ClusterSpec.Load(cluster.Paths)!);
-        var (name, peer) = (spec.Machine!.StoreName, spec.Addresses.StorePeer(1));
+        var (name, peer) = (spec.Machine!.StoreName, spec.Plan.Addresses.StorePeer(1));
         var key = await File.ReadAllTextAsync(paths.PkiFile(ClusterKeys.RecoveryKeyFile));
         foreach (var lost in new[] { paths.Store(1), paths.Pki, paths.Conf }) Directory.Delete(lost, recursive: true);
         paths.CreateFolders();

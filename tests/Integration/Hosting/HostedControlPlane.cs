@@ -61,11 +61,11 @@ internal sealed class HostedControlPlane : IAsyncDisposable
         builder.Logging.AddProvider(_log).SetMinimumLevel(LogLevel.Warning);
         // On a slow machine, a leader could lose its Lease.
         builder.Services.LeaveSignalsToProcess()
-            .AddStore(Bind<StoreOptions>(StoreProcess.Of(1, Spec, _paths)))
-            .AddApiServer(Bind<ApiServerOptions>(ApiServerProcess.Of(1, Spec, _paths),
+            .AddStore(Bind<StoreOptions>(StoreProcess.Of(1, Spec.Plan, _paths)))
+            .AddApiServer(Bind<ApiServerOptions>(ApiServerProcess.Of(1, Spec.Plan, _paths),
                 "--bind-address=127.0.0.1", $"--secure-port={_apiPort}", "--enable-bootstrap-token-auth=true"))
-            .AddScheduler(Bind<SchedulerOptions>(SchedulerProcess.Of(1, Spec, _paths), "--leader-elect=false"))
-            .AddControllerManager(Bind<ControllerManagerOptions>(ControllerManagerProcess.Of(1, Spec, _paths), "--leader-elect=false"));
+            .AddScheduler(Bind<SchedulerOptions>(SchedulerProcess.Of(1, Spec.Plan, _paths), "--leader-elect=false"))
+            .AddControllerManager(Bind<ControllerManagerOptions>(ControllerManagerProcess.Of(1, Spec.Plan, _paths), "--leader-elect=false"));
         _host?.Dispose();
         _host = builder.Build();
         await _host.StartAsync();

@@ -1,4 +1,5 @@
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Integration.Tests.Store;
@@ -185,7 +186,7 @@ public sealed class MkStoreTests : IDisposable
         Console.SetError(complained);
         try
         {
-            var exitCode = await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System), arguments);
+            var exitCode = await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System, MkKinds.Table), arguments);
             return new ToolResult($"mk {string.Join(' ', arguments)}", exitCode, printed.ToString(), complained.ToString());
         }
         finally

@@ -162,9 +162,9 @@ public sealed class OurAuthTests(OurStore store) : AuthSuiteBase(store), IClassF
 
         public string Address => own.Address;
 
-        public Task InitializeAsync() => Task.CompletedTask;
+        public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-        public Task DisposeAsync() => Task.CompletedTask;
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 }
 

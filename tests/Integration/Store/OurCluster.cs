@@ -41,7 +41,7 @@ public sealed class OurCluster : IStoreUnderTest
 
     public string AddressOf(int member) => _members[member].ClientUrl;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         StoreCertificates.Make(_folder);
         var trust = PemFiles.LoadBundle(_folder["ca.crt"]);
@@ -65,7 +65,7 @@ public sealed class OurCluster : IStoreUnderTest
         for (var i = 0; i < Members; i++) await WaitUntilWritableAsync(i);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var channel in _channels) channel?.Dispose();
         foreach (var process in _processes)

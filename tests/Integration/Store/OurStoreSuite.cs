@@ -16,13 +16,13 @@ public sealed class OurStore : IStoreUnderTest
 
     public string Address => _member?.Address ?? _store!.Address;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (TestedPrograms.Chosen is null) _store = await LocalStore.StartAsync(o => o with { BcryptCost = 4 });
         else await (_member = new OurMember(_folder["data"])).StartAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_store is not null) await _store.DisposeAsync();
         if (_member is not null) await _member.DisposeAsync();

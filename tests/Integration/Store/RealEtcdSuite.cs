@@ -12,9 +12,9 @@ public sealed class RealEtcd : IStoreUnderTest
 
     public string Address => _etcd!.Address;
 
-    public async Task InitializeAsync() => _etcd = await EtcdProcess.StartAsync();
+    public async ValueTask InitializeAsync() => _etcd = await EtcdProcess.StartAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_etcd is not null) await _etcd.DisposeAsync();
     }

@@ -23,7 +23,7 @@ public sealed class StoreMembershipTests : IAsyncLifetime
     {
         _paths = new ClusterPaths(_folder["state"]);
         _paths.CreateFolders();
-        new ClusterPki(_paths, TimeProvider.System).Ensure(PkiPlan.Local(new ClusterSpec { Nodes = 1 }));
+        new ClusterPki(_paths, TimeProvider.System).Ensure(new ClusterSpec { Nodes = 1 }.Plan.Certificates);
         _members = [.. Enumerable.Range(0, 3).Select(i => new OurMember(_folder[$"m{i}"], "--election-timeout=1500"))];
     }
 

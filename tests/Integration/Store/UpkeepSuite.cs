@@ -17,13 +17,13 @@ public sealed class OurProcess : IStoreUnderTest
 
     public string Address => _member!.Address;
 
-    public Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _member = new OurMember(_folder["data"], "--bcrypt-cost=4");
-        return _member.StartAsync();
+        await _member.StartAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_member is not null) await _member.DisposeAsync();
         _folder.Dispose();

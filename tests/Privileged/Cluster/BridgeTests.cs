@@ -18,8 +18,8 @@ public sealed class BridgeTests
 
     private static readonly string Setup = $"""
         {BridgeScripts.Switch}
-        {BridgeScripts.Machine(Spec)}
-        {string.Join('\n', Enumerable.Range(1, 3).Select(n => BridgeScripts.Node(Spec, n)))}
+        {BridgeScripts.Machine(Spec.Plan)}
+        {string.Join('\n', Enumerable.Range(1, 3).Select(n => BridgeScripts.Node(Spec.Plan, n)))}
         """;
 
     [Theory]
@@ -99,7 +99,8 @@ public sealed class BridgeTests
     public void Pod_addresses_are_not_checked_if_the_network_plugin_ignores_the_ranges_of_nodes()
     {
         var labels = new Dictionary<string, string> { ["node-restriction.kubernetes.io/any-pod-address"] = "true" };
-        var rules = BridgeScripts.SourceFilter(Spec, [Nodes[0], Nodes[1] with { Metadata = new() { Name = "node-2", Labels = labels } }]);
+        var rules =
+            BridgeScripts.SourceFilter(Spec.Plan, [Nodes[0], Nodes[1] with { Metadata = new() { Name = "node-2", Labels = labels } }]);
         Assert.Contains("10.89.0.11", rules, StringComparison.Ordinal);
         Assert.DoesNotContain("10.244.1.", rules, StringComparison.Ordinal);
     }
@@ -113,7 +114,7 @@ public sealed class BridgeTests
                 "10.244.1.0/24 via 10.89.0.11", "fd00:10:244:1::/64 via fd00:10:89::11",
                 "10.96.0.0/16 via 10.89.0.11", "fd00:10:96::/112 via fd00:10:89::11",
             ],
-            BridgeScripts.Routes(Spec, [forged, Nodes[1]]));
+            BridgeScripts.Routes(Spec.Plan, [forged, Nodes[1]]));
     }
 
     [Fact]
@@ -156,7 +157,7 @@ public sealed class BridgeTests
     public Task A_disconnected_node_is_not_reconnected(string disconnect) => RunAsync($"""
         {disconnect}
         (
-        {BridgeScripts.Node(Spec, 2)}
+        {BridgeScripts.Node(Spec.Plan, 2)}
         ) 2>&1 | grep disconnected
         [ -z "$(ip -n mk-switch link show mkv-2 up)" ]
         """);
@@ -209,7 +210,7 @@ public sealed class BridgeTests
         echo '(: </dev/tcp/$1/1) 2>&1 | grep -q refused' >/run/reach
         reach='env LC_ALL=C bash /run/reach'
         {{Setup}}
-        {{BridgeScripts.SourceFilter(Spec, Nodes)}}
+        {{BridgeScripts.SourceFilter(Spec.Plan, Nodes)}}
         {{script}}
         """)).Require();
 }

@@ -122,7 +122,7 @@ public sealed class ClusterProcessTests : IDisposable
     {
         var surplus = Process("surplus.log", "kubelet-node-2");
         Assert.True(await surplus.StartAsync(default));
-        var starter = new ClusterStarter(new LocalCluster(new ClusterSpec { Nodes = 1 }, _paths, TimeProvider.System),
+        var starter = new ClusterStarter(TestKinds.Cluster(new ClusterSpec { Nodes = 1 }, _paths, TimeProvider.System),
             new Progress(TextWriter.Null, TimeProvider.System), TimeProvider.System);
         var error = Assert.Throws<ClusterException>(() => starter.RequireChangeable(new ClusterSpec { Nodes = 2 }));
         Assert.Equal("to remove kubelet-node-2 from the cluster, run `mk down` first", error.Message);
@@ -135,7 +135,7 @@ public sealed class ClusterProcessTests : IDisposable
     {
         await _sleeper.StartAsync(default);
         var before = _sleeper.ReadRecord()!.Pid;
-        var starter = new ClusterStarter(new LocalCluster(new ClusterSpec(), _paths, TimeProvider.System),
+        var starter = new ClusterStarter(TestKinds.Cluster(new ClusterSpec(), _paths, TimeProvider.System),
             new Progress(TextWriter.Null, TimeProvider.System), TimeProvider.System);
 
         await starter.StartComponentsAsync([], [_sleeper], default);

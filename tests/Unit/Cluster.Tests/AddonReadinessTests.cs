@@ -2,6 +2,7 @@ using MiniKube.Cluster.Tests.Joining;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Addons;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cluster.Tests;
@@ -89,7 +90,10 @@ public sealed class AddonReadinessTests : IDisposable
         };
         await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri($"http://127.0.0.1:{api.Port}") });
         time ??= TimeProvider.System;
-        var cluster = new LocalCluster(MachineFolderFixture.Spec, _paths, time) { Timeout = timeout ?? LocalCluster.DefaultTimeout };
+        var cluster = new LocalCluster(MachineKind.Definition, MachineFolderFixture.Spec, _paths, time)
+        {
+            Timeout = timeout ?? LocalCluster.DefaultTimeout,
+        };
         return await new AddonReadiness(cluster, client, "ours", time) { Patience = TimeSpan.Zero }.WaitAsync(CancellationToken.None);
     }
 

@@ -14,7 +14,7 @@ public sealed class CertificateTests : IDisposable
     [Fact]
     public void All_certificates_but_those_of_the_authorities_are_renewed()
     {
-        var (paths, plan) = (new ClusterPaths(_folder), PkiPlan.Local(new ClusterSpec { Nodes = 1 }));
+        var (paths, plan) = (new ClusterPaths(_folder), new ClusterSpec { Nodes = 1 }.Plan.Certificates);
         paths.CreateFolders();
         new ClusterPki(paths, new ShiftedTime(TimeSpan.FromDays(-340))).Ensure(plan);
         var before = CertificateInventory.Read(paths);
@@ -32,7 +32,7 @@ public sealed class CertificateTests : IDisposable
     {
         var paths = new ClusterPaths(_folder);
         paths.CreateFolders();
-        new ClusterPki(paths, TimeProvider.System).Ensure(PkiPlan.Local(new ClusterSpec { Nodes = 1 }));
+        new ClusterPki(paths, TimeProvider.System).Ensure(new ClusterSpec { Nodes = 1 }.Plan.Certificates);
 
         Assert.All([paths.Logs, paths.Run], folder => Assert.False(File.GetUnixFileMode(folder).HasFlag(UnixFileMode.OtherExecute)));
         using var kubelet = X509CertificateLoader.LoadCertificateFromFile(paths.PkiFile("kubelet-node-1.crt"));
@@ -42,7 +42,7 @@ public sealed class CertificateTests : IDisposable
     [Fact]
     public void The_encryption_key_is_private_and_never_replaced()
     {
-        var (paths, plan) = (new ClusterPaths(_folder), PkiPlan.Local(new ClusterSpec { Nodes = 1 }));
+        var (paths, plan) = (new ClusterPaths(_folder), new ClusterSpec { Nodes = 1 }.Plan.Certificates);
         paths.CreateFolders();
         new ClusterPki(paths, TimeProvider.System).Ensure(plan);
         var first = File.ReadAllText(paths.EncryptionConfig);

@@ -1,5 +1,7 @@
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -9,7 +11,7 @@ public sealed class ClusterLayoutTests
 {
     private static readonly ClusterPaths Paths = new("/state") { Binaries = "/bin" };
 
-    private static IReadOnlyList<ProcessSpec> Plan(ClusterSpec spec) => ClusterLayout.Plan(spec, Paths);
+    private static IReadOnlyList<ProcessSpec> Plan(ClusterSpec spec) => spec.Plan.Processes(Paths);
 
     [Fact]
     public async Task The_state_is_deleted_even_if_a_file_name_is_not_text()
@@ -18,7 +20,7 @@ public sealed class ClusterLayoutTests
         using var shell = System.Diagnostics.Process.Start("bash", ["-c", @"mkdir -p $0/nodes/$'\xff'", root]);
         await shell.WaitForExitAsync();
 
-        new ClusterPaths(root).Delete();
+        StateFolder.Delete(new ClusterPaths(root));
 
         Assert.False(Directory.Exists(root));
     }
@@ -59,7 +61,7 @@ public sealed class ClusterLayoutTests
     [Fact]
     public void An_unknown_process_is_an_error_that_lists_the_known_ones()
     {
-        var cluster = new LocalCluster(new ClusterSpec(), Paths, TimeProvider.System);
+        var cluster = TestKinds.Cluster(new ClusterSpec(), Paths, TimeProvider.System);
         Assert.Contains("store-1, store-2", Assert.Throws<ClusterException>(() => cluster.Process("store-9")).Message,
             StringComparison.Ordinal);
     }
@@ -70,7 +72,7 @@ public sealed class ClusterLayoutTests
     [InlineData(4, false)]
     [InlineData(5, true)]
     public void The_number_of_stores_must_be_odd(int stores, bool allowed) =>
-        Assert.Equal(allowed, Record.Exception(() => new ClusterSpec { Stores = stores }.Validate()) is null);
+        Assert.Equal(allowed, Record.Exception(() => new ClusterSpec { Stores = stores }.Plan.Validate()) is null);
 
     [Fact]
     public void No_two_nodes_share_credentials()
@@ -83,7 +85,7 @@ public sealed class ClusterLayoutTests
     [Fact]
     public void Proxies_limit_the_connections_to_the_own_port_of_each_API_server()
     {
-        var limited = ProxyProcess.Of(1, new ClusterSpec(), Paths).Arguments
+        var limited = ProxyProcess.Of(1, new ClusterSpec().Plan, Paths).Arguments
             .Single(a => a.StartsWith("--api-servers=", StringComparison.Ordinal)).Split('=', ',');
         Assert.All(Plan(new ClusterSpec { ApiServers = ClusterSpec.MaxReplicas }).Where(p => p.Kind == ProcessKind.ApiServer),
             server => Assert.Contains(new Uri(server.Address).Authority, limited));
@@ -92,7 +94,8 @@ public sealed class ClusterLayoutTests
     [Fact]
     public void Nodes_have_different_IDs_for_user_namespaces()
     {
-        var ranges = new[] { 1, 2, ClusterNetwork.ControlPlaneNode(1) }.Select(n => KubeletProcess.Of(n, new ClusterSpec(), Paths).Arguments
+        var ranges =
+            new[] { 1, 2, ClusterNetwork.ControlPlaneNode(1) }.Select(n => KubeletProcess.Of(n, new ClusterSpec().Plan, Paths).Arguments
             .Single(a => a.StartsWith("--userns-id-range=", StringComparison.Ordinal)).Split('=')[1]);
         Assert.Equal(["8388608:8388608", "16777216:8388608", "1686110208:8388608"], ranges);
     }
@@ -116,7 +119,7 @@ public sealed class ClusterLayoutTests
     [Fact]
     public void Load_balancer_keeps_API_servers_without_the_store_unless_another_one_reaches_it()
     {
-        var config = LoadBalancerProcess.Config(new ClusterSpec { ApiServers = 3 });
+        var config = LoadBalancerProcess.Config(new ClusterSpec { ApiServers = 3 }.Plan);
         Assert.Contains("srv_name,nbsrv,bool,iif(etcd,none)", config, StringComparison.Ordinal);
         var own = config.Split("backend apiserver-3\n")[1];
         Assert.Contains("nbsrv(with-store),bool,iif(none,etcd)", own, StringComparison.Ordinal);
@@ -127,7 +130,7 @@ public sealed class ClusterLayoutTests
     [Fact]
     public void Load_balancer_does_not_disconnect_the_clients_of_a_busy_API_server()
     {
-        var config = LoadBalancerProcess.Config(new ClusterSpec());
+        var config = LoadBalancerProcess.Config(new ClusterSpec().Plan);
         Assert.Contains("timeout connect 4s", config, StringComparison.Ordinal);
         Assert.Contains("check-ssl verify none inter 4s", config, StringComparison.Ordinal);
     }
@@ -135,7 +138,7 @@ public sealed class ClusterLayoutTests
     [Fact]
     public void Load_balancer_closes_half_closed_connections()
     {
-        var config = LoadBalancerProcess.Config(new ClusterSpec());
+        var config = LoadBalancerProcess.Config(new ClusterSpec().Plan);
         Assert.Contains("timeout client-fin 10s", config, StringComparison.Ordinal);
     }
 }

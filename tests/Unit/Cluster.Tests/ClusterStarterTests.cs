@@ -14,7 +14,7 @@ public sealed class ClusterStarterTests : IDisposable
     private readonly ClusterPaths _paths = new(Directory.CreateTempSubdirectory("mk-starter-").FullName);
     private readonly StringWriter _output = new();
 
-    private LocalCluster Local => new(new ClusterSpec(), _paths, TimeProvider.System);
+    private LocalCluster Local => TestKinds.Cluster(new ClusterSpec(), _paths, TimeProvider.System);
 
     private Progress Progress => new(_output, TimeProvider.System);
 
@@ -94,7 +94,7 @@ public sealed class ClusterStarterTests : IDisposable
     public async Task The_container_of_a_locked_out_node_is_not_asked_to_start_its_processes()
     {
         await using var api = await ServeAsync("""{"metadata": {"name": "locked-out-node-3"}}""");
-        var cluster = new LocalCluster(new ClusterSpec { ContainerNetwork = "172.30.0" }, _paths, TimeProvider.System);
+        var cluster = TestKinds.Cluster(new ClusterSpec { ContainerNetwork = "172.30.0" }, _paths, TimeProvider.System);
 
         var startable = await new ClusterReadiness(cluster, [], Progress, TimeProvider.System).StartableAsync(cluster.Processes, default);
 

@@ -39,7 +39,7 @@ public sealed partial class ContainerTests : IDisposable
             ControllerManagers = Count("controller-managers", Spec.ControllerManagers),
         };
         Assert.Equal(stores, spec.Stores);
-        Assert.Equal(ClusterLayout.Plan(spec, _paths).Select(p => p.Container!).Distinct().Order(StringComparer.Ordinal),
+        Assert.Equal(spec.Plan.Processes(_paths).Select(p => p.Container!).Distinct().Order(StringComparer.Ordinal),
             services.Keys.Except(["network", $"profile-{profile}"]).Order(StringComparer.Ordinal));
     }
 
@@ -52,7 +52,7 @@ public sealed partial class ContainerTests : IDisposable
 
     [Fact]
     public void No_flag_names_an_address_of_the_cluster_without_containers() =>
-        Assert.DoesNotContain(ClusterLayout.Plan(Spec, _paths).SelectMany(p => p.Arguments.Append(p.Address)),
+        Assert.DoesNotContain(Spec.Plan.Processes(_paths).SelectMany(p => p.Arguments.Append(p.Address)),
             a => a.Contains(NodeNetwork.Local.Prefix, StringComparison.Ordinal));
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed partial class ContainerTests : IDisposable
     {
         _paths.CreateFolders();
         var node = Directory.CreateDirectory(Path.Combine(_paths.Root, "containers/node-2")).FullName;
-        var plan = PkiPlan.Local(Spec with { Nodes = 2 });
+        var plan = (Spec with { Nodes = 2 }).Plan.Certificates;
         new ClusterPki(_paths, TimeProvider.System).Ensure(plan);
         new ClusterPki(_paths, TimeProvider.System).Renew(plan);
         var files = Directory.GetFiles(node, "*", SearchOption.AllDirectories).Select(f => Path.GetRelativePath(node, f)).ToList();
@@ -74,7 +74,7 @@ public sealed partial class ContainerTests : IDisposable
     public void Only_the_port_of_the_console_can_be_changed_later()
     {
         Exception? Change(ClusterSpec spec) => Record.Exception(() =>
-            new ClusterStarter(new LocalCluster(spec, _paths, TimeProvider.System), new Progress(TextWriter.Null, TimeProvider.System),
+            new ClusterStarter(TestKinds.Cluster(spec, _paths, TimeProvider.System), new Progress(TextWriter.Null, TimeProvider.System),
                 TimeProvider.System).RequireChangeable(Spec));
         Assert.Null(Change(Spec with { ConsolePort = 8081 }));
         Assert.IsType<ClusterException>(Change(Spec with { ContainerNetwork = "172.31.0" }));
@@ -85,7 +85,7 @@ public sealed partial class ContainerTests : IDisposable
     public async Task A_process_cannot_be_started_without_its_container()
     {
         _paths.CreateFolders();
-        var store = new LocalCluster(Spec, _paths, TimeProvider.System).Process("store-1");
+        var store = TestKinds.Cluster(Spec, _paths, TimeProvider.System).Process("store-1");
         var error = await Assert.ThrowsAsync<ClusterException>(() => store.StartAsync(default));
         Assert.Contains("`docker compose start store-1`", error.Message, StringComparison.Ordinal);
     }
@@ -94,7 +94,7 @@ public sealed partial class ContainerTests : IDisposable
     public async Task Only_a_new_cluster_waits_for_the_containers_of_nodes_before_the_API_is_started()
     {
         _paths.CreateFolders();
-        var cluster = new LocalCluster(Spec, _paths, TimeProvider.System);
+        var cluster = TestKinds.Cluster(Spec, _paths, TimeProvider.System);
         var running = new ProcessRecord { Pid = Environment.ProcessId, StartTicks = ProcessStat.Read(Environment.ProcessId)!.StartTicks };
         foreach (var container in cluster.Containers.Where(c => c.Name != "node-3"))
             running.Save(Path.Combine(_paths.Run, container.Name + ".container"));
@@ -112,7 +112,7 @@ public sealed partial class ContainerTests : IDisposable
     {
         _paths.CreateFolders();
         await File.WriteAllTextAsync(_paths.Store(1) + ".disk", "");
-        var store = new LocalCluster(new ClusterSpec(), _paths, TimeProvider.System).Process("store-1");
+        var store = TestKinds.Cluster(new ClusterSpec(), _paths, TimeProvider.System).Process("store-1");
         var error = await Assert.ThrowsAsync<ClusterException>(() => store.StartAsync(default));
         Assert.Contains("`mk heal store-1`", error.Message, StringComparison.Ordinal);
     }

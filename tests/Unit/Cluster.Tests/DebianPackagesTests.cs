@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Packages;
 
 namespace MiniKube.Cluster.Tests;
@@ -17,5 +18,6 @@ public sealed class DebianPackagesTests
     public void A_cluster_gets_only_its_own_part_of_the_list() => Assert.Equal(
         "containerd crun runc containernetworking-plugins iptables nftables conntrack haproxy util-linux mawk findutils iproute2 busybox "
             + "e2fsprogs? etcd-client? kubernetes-client?",
-        string.Join(' ', DebianPackages.Missing(new(), "", _ => false).Select(p => p.Package + (p.IsRequired ? "" : "?")).Distinct()));
+        string.Join(' ', DebianPackages.Missing(new ClusterSpec().Plan, "", _ => false).Select(p => p.Package + (p.IsRequired ? "" : "?"))
+            .Distinct()));
 }

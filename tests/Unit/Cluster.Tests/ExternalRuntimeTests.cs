@@ -11,7 +11,7 @@ namespace MiniKube.Cluster.Tests;
 
 public sealed class ExternalRuntimeTests
 {
-    private readonly LocalCluster _cluster = new(new ClusterSpec().On(new MachineSpec
+    private readonly LocalCluster _cluster = TestKinds.Cluster(new ClusterSpec().On(new MachineSpec
     {
         Name = "m1",
         Address = "192.0.2.1",
@@ -25,7 +25,7 @@ public sealed class ExternalRuntimeTests
         var flags = _cluster.Process("kubelet").Spec.Arguments;
 
         Assert.DoesNotContain(_cluster.Processes, p => p.Spec.Kind == ProcessKind.Containerd);
-        Assert.DoesNotContain(DebianPackages.Missing(_cluster.Spec, "", _ => false), p => p.Package == "containerd");
+        Assert.DoesNotContain(DebianPackages.Missing(_cluster.Plan, "", _ => false), p => p.Package == "containerd");
         Assert.Contains("--container-runtime-endpoint=unix:///state/crio.sock", flags);
         Assert.Contains("--cni-conf-file=/etc/cni/net.d/10-mk.conflist", flags);
         Assert.DoesNotContain(flags, flag => flag.StartsWith("--registry-config-dir", StringComparison.Ordinal));

@@ -12,7 +12,7 @@ public sealed class FaultTests
     [Fact]
     public void Every_process_has_a_group_of_its_own()
     {
-        var processes = ClusterLayout.Plan(new ClusterSpec { Stores = 5, Nodes = 50 }, new ClusterPaths("/x"));
+        var processes = new ClusterSpec { Stores = 5, Nodes = 50 }.Plan.Processes(new ClusterPaths("/x"));
         var groups = processes.Select(p => TrafficGroup.Number(p)).ToList();
         Assert.Equal(groups.Count, groups.Distinct().Count());
         Assert.All(groups, g => Assert.InRange(g, TrafficGroup.First, TrafficGroup.Last));
@@ -51,7 +51,7 @@ public sealed class FaultTests
     [Fact]
     public void A_cut_node_affects_the_processes_on_it()
     {
-        var processes = ClusterLayout.Plan(new ClusterSpec(), new ClusterPaths("/x"));
+        var processes = new ClusterSpec().Plan.Processes(new ClusterPaths("/x"));
         var cut = new Fault(FaultKind.Cut, "node-1");
         Assert.Equal("node-1", cut.AffectedName(processes.Single(p => p.Name == "kubelet-node-1")));
         Assert.Null(cut.AffectedName(processes.Single(p => p.Name == "kubelet-node-2")));

@@ -10,7 +10,7 @@ public sealed class GrowingStoreTests : IDisposable
 
     private readonly ClusterPaths _paths = new(Directory.CreateTempSubdirectory("mk-growth-").FullName);
 
-    public void Dispose() => _paths.Delete();
+    public void Dispose() => StateFolder.Delete(_paths);
 
     [Fact]
     public void A_store_can_grow_but_not_shrink()
@@ -55,7 +55,7 @@ public sealed class GrowingStoreTests : IDisposable
         return cluster.Processes.Where(p => GrowingStore.HasNotJoined(cluster, p)).Select(p => p.Name);
     }
 
-    private LocalCluster Cluster(ClusterSpec spec) => new(spec, _paths, TimeProvider.System);
+    private LocalCluster Cluster(ClusterSpec spec) => TestKinds.Cluster(spec, _paths, TimeProvider.System);
 
     private ClusterStarter Starter(ClusterSpec spec) =>
         new(Cluster(spec), new Progress(TextWriter.Null, TimeProvider.System), TimeProvider.System);

@@ -39,6 +39,6 @@ public sealed class MachineReservationTests
         [Absolute, "--eviction-pressure-transition-period=0s", "--image-gc-high-threshold=100"], FlagsOf(new ClusterSpec()));
 
     private static IEnumerable<string> FlagsOf(ClusterSpec spec) =>
-        ClusterLayout.Plan(spec, new ClusterPaths("/state")).First(p => p.Kind == ProcessKind.Kubelet).Arguments
+        spec.Plan.Processes(new ClusterPaths("/state")).First(p => p.Kind == ProcessKind.Kubelet).Arguments
             .Where(flag => flag.Split('-')[2] is "eviction" or "image" or "kube");
 }

@@ -21,7 +21,7 @@ public sealed class NodeVolumeTests : IDisposable
     {
         _paths.CreateFolders();
         foreach (var node in new[] { "node-1", "node-2" }) new ClusterPaths(Path.Combine(_paths.Root, "containers", node)).CreateFolders();
-        _cluster = new LocalCluster(Spec, _paths, TimeProvider.System);
+        _cluster = TestKinds.Cluster(Spec, _paths, TimeProvider.System);
     }
 
     public void Dispose()
@@ -77,7 +77,7 @@ public sealed class NodeVolumeTests : IDisposable
     {
         var progress = new Progress(_output, TimeProvider.System);
         new ContainerSetup(_cluster, progress, TimeProvider.System).LinkNodes();
-        new ClusterPki(_paths, TimeProvider.System, progress).Ensure(PkiPlan.Local(Spec));
+        new ClusterPki(_paths, TimeProvider.System, progress).Ensure(Spec.Plan.Certificates);
         return new ConfigurationFiles(_cluster, progress, TimeSpan.Zero).WriteAsync(default);
     }
 }

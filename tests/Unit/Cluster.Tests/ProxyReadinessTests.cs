@@ -35,7 +35,7 @@ public sealed class ProxyReadinessTests
             time.Seconds += 20;
             return Task.FromResult(answer(++_checks));
         }, LocalCluster.DefaultTimeout, time);
-        await readiness.WaitAsync([ProxyProcess.Of(1, new ClusterSpec(), new ClusterPaths("/state"))], CancellationToken.None);
+        await readiness.WaitAsync([ProxyProcess.Of(1, new ClusterSpec().Plan, new ClusterPaths("/state"))], CancellationToken.None);
     }
 
     /// <summary>Its timers are real.</summary>

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Model;
@@ -30,7 +31,7 @@ public sealed class RegistryMirrorTests : IDisposable
     [InlineData("https://me:secret@mirror.example", "must not contain a user or password")]
     [InlineData("http://localhost:5000", "localhost is the node itself")]
     public void A_bad_mirror_is_refused(string flag, string message) =>
-        Assert.Contains(message, Assert.Throws<ClusterException>(new ClusterSpec { RegistryMirrors = [flag] }.Validate).Message,
+        Assert.Contains(message, Assert.Throws<ClusterException>(new ClusterSpec { RegistryMirrors = [flag] }.Plan.Validate).Message,
             StringComparison.Ordinal);
 
     [Fact]
@@ -65,7 +66,7 @@ public sealed class RegistryMirrorTests : IDisposable
         var own = Path.Combine(Directory.CreateDirectory($"{ContainerdProcess.RegistryFolder(2, paths)}/docker.io").FullName, "hosts.toml");
         File.WriteAllText(own, "");
         var time = TimeProvider.System;
-        var starter = new ClusterStarter(new LocalCluster(spec, paths, time), new Progress(TextWriter.Null, time), time);
+        var starter = new ClusterStarter(TestKinds.Cluster(spec, paths, time), new Progress(TextWriter.Null, time), time);
 
         Assert.Contains(own, Assert.Throws<ClusterException>(() => starter.RequireChangeable(new())).Message, StringComparison.Ordinal);
         starter.RequireChangeable(spec);

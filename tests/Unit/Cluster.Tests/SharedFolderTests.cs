@@ -26,7 +26,7 @@ public sealed class SharedFolderTests : IDisposable
         CreateCluster();
         Write("later.txt");
 
-        _paths.Delete();
+        StateFolder.Delete(_paths);
         Assert.Equal(new[] { earlier, "later.txt" }.Order(StringComparer.Ordinal), Files());
     }
 
@@ -55,7 +55,7 @@ public sealed class SharedFolderTests : IDisposable
         CreateCluster();
         Write("later.txt");
 
-        _paths.Delete();
+        StateFolder.Delete(_paths);
         Assert.False(Directory.Exists(_paths.Root));
     }
 
@@ -64,7 +64,7 @@ public sealed class SharedFolderTests : IDisposable
 
     private void CreateCluster()
     {
-        MachineFolder.Create(new LocalCluster(MachineFolderFixture.Spec, _paths, TimeProvider.System));
+        MachineFolder.Create(TestKinds.Cluster(MachineFolderFixture.Spec, _paths, TimeProvider.System));
         foreach (var name in (string[])["store-1/member/wal/0.wal", "store-1.disk", "logs/store.log", "cluster.json.17.tmp"]) Write(name);
     }
 

@@ -23,14 +23,14 @@ public sealed class TenancyTests : IDisposable
     [Theory]
     [MemberData(nameof(Kinds))]
     public void No_process_of_a_new_cluster_gets_a_limit_for_tenants(string kind) => Assert.DoesNotContain(
-        ClusterLayout.Plan(Of(kind), Paths).SelectMany(process => process.Arguments).Select(flag => flag.Split('=')[0]),
+        Of(kind).Plan.Processes(Paths).SelectMany(process => process.Arguments).Select(flag => flag.Split('=')[0]),
         flag => flag is "--multi-tenant" or "--protections" or "--registry-config-dir" or "--namespace-size-limit");
 
     [Theory]
     [MemberData(nameof(Kinds))]
     public void One_setting_reaches_every_component(string kind)
     {
-        var plan = ClusterLayout.Plan(Of(kind) with { MultiTenant = true }, Paths);
+        var plan = (Of(kind) with { MultiTenant = true }).Plan.Processes(Paths);
 
         ProcessKind[] expected =
         [

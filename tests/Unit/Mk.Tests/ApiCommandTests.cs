@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 
 namespace MiniKube.Mk.Tests;
 
@@ -80,7 +81,7 @@ public abstract class ApiCommandTests : IAsyncLifetime
         Console.SetError(complained);
         try
         {
-            var exitCode = await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System), arguments);
+            var exitCode = await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System, MkKinds.Table), arguments);
             return (exitCode, printed.ToString(), complained.ToString());
         }
         finally

@@ -2,6 +2,7 @@ using System.CommandLine;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Lifecycle;
 
 namespace MiniKube.Mk.Tests;
 
@@ -13,7 +14,7 @@ public sealed class BackupOptionsTests : IDisposable
 
     public BackupOptionsTests() => _options = new BackupOptions { Variables = _variables.GetValueOrDefault };
 
-    public void Dispose() => _paths.Delete();
+    public void Dispose() => StateFolder.Delete(_paths);
 
     [Theory]
     [InlineData("--backup-url https://host/bucket", "must have the form s3://")]

@@ -2,6 +2,7 @@ using System.CommandLine;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Machines;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 
@@ -149,6 +150,6 @@ public sealed class ClusterOptionTests : IDisposable
     private ParseResult WithFile(string line, string yaml)
     {
         File.WriteAllText(_file, yaml);
-        return CommandRunner.Parse(CommandTree.Build(TimeProvider.System), [.. line.Split(' '), "--config", _file]);
+        return CommandRunner.Parse(CommandTree.Build(TimeProvider.System, MkKinds.Table), [.. line.Split(' '), "--config", _file]);
     }
 }

@@ -1,5 +1,6 @@
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 
 namespace MiniKube.Mk.Tests;
 
@@ -24,7 +25,8 @@ public sealed class CommandLineTests
     [InlineData("help", "--help")]
     [InlineData("help rollout undo", "rollout undo --help")]
     public void Words_become_what_the_parser_wants(string words, string expected) =>
-        Assert.Equal(expected, string.Join(' ', CommandLine.Normalize(CommandTree.Build(TimeProvider.System), words.Split(' '))));
+        Assert.Equal(expected,
+            string.Join(' ', CommandLine.Normalize(CommandTree.Build(TimeProvider.System, MkKinds.Table), words.Split(' '))));
 
     [Theory]
     [InlineData("get pods --bogus", "error: unknown flag: --bogus\nSee 'mk get --help' for usage.")]
@@ -39,5 +41,5 @@ public sealed class CommandLineTests
     public void What_is_unknown_is_told_and_never_taken_for_an_argument(string words, string message) =>
         Assert.Equal(message,
             Assert.Throws<CommandLineException>(
-                () => CommandLine.Normalize(CommandTree.Build(TimeProvider.System), words.Split(' '))).Message);
+                () => CommandLine.Normalize(CommandTree.Build(TimeProvider.System, MkKinds.Table), words.Split(' '))).Message);
 }

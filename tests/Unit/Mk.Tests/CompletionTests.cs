@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Completion;
+using MiniKube.Cli.Mk.Kinds;
 
 namespace MiniKube.Mk.Tests;
 
@@ -19,7 +20,7 @@ public sealed class CompletionTests : ApiCommandTests
     [InlineData("get --bogus=", "")]
     public void Commands_flags_and_values_are_completed(string typed, string expected)
     {
-        var line = PartialLine.Parse(CommandTree.Build(TimeProvider.System), typed.Split(' '));
+        var line = PartialLine.Parse(CommandTree.Build(TimeProvider.System, MkKinds.Table), typed.Split(' '));
         var words = line.Candidates().Select(c => c.Word).Where(w => w.StartsWith(line.Current, StringComparison.Ordinal));
         Assert.Equal(expected, string.Join(' ', words.Order(StringComparer.Ordinal)));
     }

@@ -32,7 +32,7 @@ public sealed partial class DoctorTests
     public void A_local_node_without_its_Node_is_not_healthy()
     {
         var api = new ApiFacts { Nodes = [Parse<Node>("{metadata: {name: node-1}}"), Parse<Node>("{metadata: {name: node-3}}")] };
-        var deleted = FactsReader.FindUnregistered(Healthy.Spec, null, Healthy.Processes, api).ToList();
+        var deleted = FactsReader.FindUnregistered(Healthy.Spec.Plan, null, Healthy.Processes, api).ToList();
         Assert.Equal(["node-2"], deleted);
         BothSay("✗ the Node node-2 was deleted", Healthy with { Api = api, NodesWithoutObject = deleted });
     }

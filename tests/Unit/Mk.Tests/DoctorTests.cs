@@ -1,5 +1,7 @@
 using System.Text.RegularExpressions;
 using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Cli.Mk.Doctor.Checks;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Apps;
@@ -20,6 +22,7 @@ public sealed partial class DoctorTests
 
     private static readonly Facts Healthy = new()
     {
+        Kinds = MkKinds.Table,
         Now = Now,
         Processes = Processes(new ClusterSpec()),
         Certificates = new Dictionary<string, DateTimeOffset> { ["apiserver"] = Now.AddDays(300) },
@@ -145,6 +148,8 @@ public sealed partial class DoctorTests
         Finds("the newest backup is not in the bucket: access denied", Healthy with { UploadFailure = "access denied" });
         Finds("s3://b also has backups of cluster a: 3, the last from 2026-05-01 12:00:00Z",
             Healthy with { OtherClusters = new([new("s3://b", "cluster a", 3, Now, RanAtSameTime: true)]) });
+        var recent = Healthy with { OtherClusters = new([new("s3://b", "cluster a", 3, Now.AddHours(-1), RanAtSameTime: false)]) };
+        Assert.Equal("keep them", Assert.Single(DataChecks.BackupsAreOwn(recent)).Fix);
         Finds("the last proven backup is 10 hours old", Healthy with { ProvenBackup = Now.AddHours(-10) });
         Assert.Empty(Find(Stores(("diskSize", 100), ("diskFree", 31), ("quota", 100), ("size", 69), ("diskSeconds", 0.004))));
         Finds("the disk of store-1, store-2, store-3 is 75% full", Stores(("diskSize", 100), ("diskFree", 25)));
@@ -275,7 +280,7 @@ public sealed partial class DoctorTests
     };
 
     private static IReadOnlyList<ProcessStatus> Processes(ClusterSpec spec) =>
-        [.. ClusterLayout.Plan(spec, new ClusterPaths("/x")).Select(p => new ProcessStatus { Process = p, State = "running" })];
+        [.. spec.Plan.Processes(new ClusterPaths("/x")).Select(p => new ProcessStatus { Process = p, State = "running" })];
 
     private static List<Finding> Find(Facts facts) => [.. Examination.Of(facts).SelectMany(r => r.Findings)];
 

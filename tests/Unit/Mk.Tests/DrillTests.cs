@@ -45,7 +45,7 @@ public sealed class DrillTests
     [Fact]
     public void Drills_that_need_a_standby_do_not_run_without_one()
     {
-        var small = ClusterLayout.Plan(new ClusterSpec { Stores = 1 }, new ClusterPaths("/x"));
+        var small = new ClusterSpec { Stores = 1 }.Plan.Processes(new ClusterPaths("/x"));
         Assert.Equal(["store-leader", "store-follower", "store-paused", "store-cut"],
             DrillCatalogue.All.Where(d => d.Obstacle(small) is not null).Select(d => d.Name));
     }
@@ -128,7 +128,7 @@ public sealed class DrillTests
     [Fact]
     public void Only_the_drill_with_a_slow_disk_is_skipped_where_there_is_no_disk()
     {
-        var inMemory = new LocalCluster(new ClusterSpec(), new ClusterPaths("/dev/shm/mk"), TimeProvider.System);
+        var inMemory = MkCluster.Of(new ClusterSpec(), new ClusterPaths("/dev/shm/mk"), TimeProvider.System);
         Assert.Equal(
             ["drill \"store-slow-disk\" cannot run here: /dev/shm/mk/store-1 is on tmpfs, where the writes of one process cannot be slowed down"],
             DrillCatalogue.All.Select(d => d.Obstacle(inMemory)).OfType<string>());
@@ -137,7 +137,7 @@ public sealed class DrillTests
     [Fact]
     public void The_same_seed_draws_the_same_faults()
     {
-        var processes = ClusterLayout.Plan(new ClusterSpec(), new ClusterPaths("/x"));
+        var processes = new ClusterSpec().Plan.Processes(new ClusterPaths("/x"));
         var steps = ChaosSchedule.Draw(7, processes).Take(200).ToList();
         Assert.Equal(steps, ChaosSchedule.Draw(7, processes).Take(200));
         Assert.NotEqual(steps, ChaosSchedule.Draw(8, processes).Take(200));

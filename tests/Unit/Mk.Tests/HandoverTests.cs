@@ -2,6 +2,7 @@ using System.Diagnostics;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Handover;
+using MiniKube.Cli.Mk.Kinds;
 
 namespace MiniKube.Mk.Tests;
 
@@ -85,7 +86,8 @@ public sealed class HandoverTests : IDisposable
         Assert.StartsWith("error: mk does not have the command \"proxy\", but kubectl does\n", text, StringComparison.Ordinal);
     }
 
-    private static string? Missing(string line) => MissingFeature.Find(CommandTree.Build(TimeProvider.System), line.Split(' '));
+    private static string? Missing(string line) =>
+        MissingFeature.Find(CommandTree.Build(TimeProvider.System, MkKinds.Table), line.Split(' '));
 
     private void Script(string name, string text)
     {

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Hosting;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Machinery.Api.KubeConfigs;
 
 namespace MiniKube.Mk.Tests;
@@ -237,7 +238,8 @@ public sealed class KubeconfigTests : IAsyncLifetime
         try
         {
             var words = line.Replace("DIR", _folder, StringComparison.Ordinal).Split(' ', StringSplitOptions.RemoveEmptyEntries);
-            return (await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System), words), printed.ToString(), complained.ToString());
+            return (await CommandRunner.RunAsync(CommandTree.Build(TimeProvider.System, MkKinds.Table), words), printed.ToString(),
+                complained.ToString());
         }
         finally
         {

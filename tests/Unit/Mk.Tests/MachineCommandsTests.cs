@@ -69,7 +69,7 @@ public sealed class MachineCommandsTests : IDisposable
     public void A_kubeconfig_for_another_computer_is_complete_and_has_each_server(bool isCertified, string? verifiedName)
     {
         _paths.CreateFolders();
-        new ClusterPki(_paths, TimeProvider.System).Ensure(PkiPlan.Local(new ClusterSpec().On(First)));
+        new ClusterPki(_paths, TimeProvider.System).Ensure(new ClusterSpec().On(First).Plan.Certificates);
         var text = KubeconfigCommand.Text(File.ReadAllText(_paths.AdminKubeconfig), new Uri("https://api.example"), isCertified,
             [new("m1", "192.0.2.1"), new("m2", "192.0.2.2")]);
         var file = Path.Combine(_paths.Root, "copy");

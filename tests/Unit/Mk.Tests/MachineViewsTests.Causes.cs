@@ -90,7 +90,7 @@ public sealed partial class MachineViewsTests
     public void A_machine_whose_Node_was_deleted_registers_again()
     {
         var facts = Of(M1, M2, M3 with { IsReady = false, LacksNode = true });
-        var deleted = FactsReader.FindUnregistered(facts.Spec, new MachineSurvey(facts.Machines, ""), facts.Processes, facts.Api);
+        var deleted = FactsReader.FindUnregistered(facts.Plan, new MachineSurvey(facts.Machines, ""), facts.Processes, facts.Api);
         Advises(facts with { NodesWithoutObject = [.. deleted] }, "the Node m3 was deleted", "on m3: sudo mk up", "kubectl describe");
     }
 
@@ -160,7 +160,7 @@ public sealed partial class MachineViewsTests
     {
         var paths = new ClusterPaths(Directory.CreateTempSubdirectory("mk-views-").FullName);
         paths.CreateFolders();
-        new ClusterPki(paths, TimeProvider.System).Ensure(PkiPlan.Local(Spec(1)));
+        new ClusterPki(paths, TimeProvider.System).Ensure(Spec(1).Plan.Certificates);
         string[] damaged = [paths.AdminKubeconfig, paths.PkiFile("apiserver.crt"), paths.PkiFile("etcd/peer.key")];
         foreach (var file in damaged) File.WriteAllText(file, "");
         var files = CertificateFiles.Read(paths);

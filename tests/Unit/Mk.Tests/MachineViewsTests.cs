@@ -1,6 +1,7 @@
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Cli.Mk.Resources.Kubeconfigs;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
@@ -60,6 +61,7 @@ public sealed partial class MachineViewsTests
         var worker = new ClusterSpec().On(Spec(1).Machine! with { IsControlPlane = false });
         var facts = new Facts
         {
+            Kinds = MkKinds.Table,
             Now = DateTimeOffset.UnixEpoch,
             Spec = worker,
             Machines = [M1 with { Machine = M1.Machine with { IsControlPlane = false }, Processes = [] }],
@@ -111,7 +113,7 @@ public sealed partial class MachineViewsTests
 
     [Fact]
     public void The_checks_of_machines_are_not_shown_for_other_clusters() => Assert.DoesNotContain("all machines",
-        Diagnosis.Text(Examination.Of(new Facts { Now = DateTimeOffset.UnixEpoch })), StringComparison.Ordinal);
+        Diagnosis.Text(Examination.Of(new Facts { Kinds = MkKinds.Table, Now = DateTimeOffset.UnixEpoch })), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("store-m2", "store-m2 is on another machine; type this on m2 (192.168.1.2): mk kill store-m2")]
@@ -125,7 +127,7 @@ public sealed partial class MachineViewsTests
         paths.CreateFolders();
         File.WriteAllText(Path.Combine(paths.Conf, "machines.json"),
             """[{"name": "m2", "address": "192.168.1.2", "isControlPlane": true}]""");
-        var cluster = new LocalCluster(Spec(1), paths, TimeProvider.System);
+        var cluster = MkCluster.Of(Spec(1), paths, TimeProvider.System);
         var thrown = Record.Exception(() => cluster.Kind.Targets().RequireOwn(cluster, "kill", name));
         Directory.Delete(paths.Root, recursive: true);
         Assert.Equal(error, thrown is null ? null : Assert.IsType<CommandException>(thrown).Message);
@@ -154,7 +156,7 @@ public sealed partial class MachineViewsTests
         Version = "0.2.0",
         Processes =
         [
-            .. ClusterLayout.Plan(Spec(n), new ClusterPaths("/state")).Select(p => new ProcessStatus
+            .. Spec(n).Plan.Processes(new ClusterPaths("/state")).Select(p => new ProcessStatus
             {
                 Process = p,
                 Machine = $"m{n}",
@@ -167,6 +169,7 @@ public sealed partial class MachineViewsTests
 
     private static Facts Of(params MachineStatus[] machines) => new()
     {
+        Kinds = MkKinds.Table,
         Now = DateTimeOffset.UnixEpoch,
         Spec = Spec(1),
         Machines = machines,

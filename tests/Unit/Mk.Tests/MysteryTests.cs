@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Cli.Mk.Mysteries;
 using MiniKube.Cli.Mk.Mysteries.Cases;
 using MiniKube.Cli.Mk.Needs;
@@ -22,7 +23,7 @@ public sealed class MysteryTests : IDisposable
     {
         Assert.Equal(20, MysteryCatalogue.All.DistinctBy(m => m.Name).Count());
         Assert.Equal(Enum.GetValues<Grade>(), MysteryCatalogue.All.Select(m => m.Grade).Distinct());
-        var needs = Assert.Single(MysteryCatalogue.All.Select(m => ListedMystery.Of(m).Needs).OfType<string>());
+        var needs = Assert.Single(MysteryCatalogue.All.Select(m => ListedMystery.Of(m, null, MkKinds.Table).Needs).OfType<string>());
         Assert.Contains("mk up --layout kubeadm", needs, StringComparison.Ordinal);
     }
 
@@ -138,12 +139,12 @@ public sealed class MysteryTests : IDisposable
     [InlineData("x")]
     [InlineData("99999999999")]
     public void A_seed_must_be_a_number(string seed) => Assert.StartsWith("--seed must be a whole number",
-        Assert.Single(CommandTree.Build(TimeProvider.System).Parse(["mystery", "start", "--seed", seed]).Errors).Message,
+        Assert.Single(CommandTree.Build(TimeProvider.System, MkKinds.Table).Parse(["mystery", "start", "--seed", seed]).Errors).Message,
         StringComparison.Ordinal);
 
     private async Task RefusedAsync(string command, string advice)
     {
-        var parsed = CommandTree.Build(TimeProvider.System).Parse([.. command.Split(' '), "--state", _paths.Root]);
+        var parsed = CommandTree.Build(TimeProvider.System, MkKinds.Table).Parse([.. command.Split(' '), "--state", _paths.Root]);
         var error = await Assert.ThrowsAsync<CommandException>(() =>
         {
             Admission.CheckCluster(parsed);
@@ -161,5 +162,5 @@ public sealed class MysteryTests : IDisposable
     private MysteryState State(string name) => new(name, 1, Draw(1), DateTimeOffset.UnixEpoch);
 
     private Cast Draw(int seed, params string[] namespaces) =>
-        Cast.Draw(seed, Nodes, namespaces, new LocalCluster(new ClusterSpec(), _paths, TimeProvider.System));
+        Cast.Draw(seed, Nodes, namespaces, MkCluster.Of(new ClusterSpec(), _paths, TimeProvider.System));
 }

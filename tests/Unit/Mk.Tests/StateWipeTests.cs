@@ -1,5 +1,6 @@
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Mk.Tests;
@@ -47,7 +48,7 @@ public sealed class StateWipeTests : IDisposable
     {
         using var terminal = typed is null ? null : new StringReader(typed);
         var time = TimeProvider.System;
-        await new StateWipe(_paths, new Progress(_output, time), time) { Terminal = terminal, Error = _output }
+        await new StateWipe(MkKinds.Table, _paths, new Progress(_output, time), time) { Terminal = terminal, Error = _output }
             .RunAsync(TimeSpan.Zero, CancellationToken.None);
     }
 

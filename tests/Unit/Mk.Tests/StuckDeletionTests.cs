@@ -1,4 +1,5 @@
 using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -53,7 +54,7 @@ public sealed class StuckDeletionTests
 
     private static List<Finding> Find(ApiFacts api) => [.. Examination.Checks
         .Where(check => check.Alert.EndsWith("Terminating", StringComparison.Ordinal))
-        .SelectMany(check => check.Find(new Facts { Now = Now, Api = api }))];
+        .SelectMany(check => check.Find(new Facts { Kinds = MkKinds.Table, Now = Now, Api = api }))];
 
     private static Node NodeOf(string name, string ready) =>
         new() { Metadata = new() { Name = name }, Status = new() { Conditions = [new() { Type = "Ready", Status = ready }] } };

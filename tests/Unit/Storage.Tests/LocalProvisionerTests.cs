@@ -56,7 +56,7 @@ public sealed partial class LocalProvisionerTests : IAsyncLifetime
             Spec = new PersistentVolumeClaimSpec { Selector = new LabelSelector { MatchLabels = map }, VolumeName = large },
         });
 
-        Assert.InRange(Machinery.Api.ApiJson.Serialize(kept).Length, 1, 1000);
+        Assert.InRange(Machinery.Api.Records.ApiJson.Serialize(kept).Length, 1, 1000);
         Assert.Equal("claim.Spec.Selector is not supported", VolumePlan.WhyImpossible(kept, new StorageClass()));
     }
 

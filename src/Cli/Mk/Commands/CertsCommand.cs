@@ -24,7 +24,7 @@ public static class CertsCommand
         command.WorksEverywhere();
         command.SetAction(async (result, _) =>
         {
-            var paths = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time).Paths;
+            var paths = result.OpenCluster(state, time).Paths;
             var (now, all) = (time.GetUtcNow(), CertificateInventory.Read(paths));
             await Console.Out.WriteLineAsync(TextTable.Format(["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "CERTIFICATE AUTHORITY"],
                 all.Where(c => c.Authority is not null)
@@ -52,7 +52,7 @@ public static class CertsCommand
         command.RequiresRoot().WorksEverywhere();
         command.SetAction(async (result, cancellationToken) =>
         {
-            var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            var cluster = result.OpenCluster(state, time);
             var period = ShortDuration.Parse(result.GetValue(validity)!);
             if (period <= TimeSpan.Zero) throw new CommandException("--validity must be more than 0");
             var progress = new Progress(Console.Error, time);

@@ -18,7 +18,7 @@ public static class ConsoleCommand
         command.WorksEverywhere();
         command.SetAction(async (result, _) =>
         {
-            var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            var cluster = result.OpenCluster(state, time);
             if (cluster.Spec.IsWorker)
                 throw new CommandException("a worker has no console; each machine of the control plane has one");
             if (cluster.Spec.ConsolePort == 0)

@@ -32,8 +32,8 @@ public static class DoctorCommand
                 throw new CommandException("this could give the running mystery away; use `mk mystery hint`, or `mk doctor --spoil`");
             var hasCluster = File.Exists(paths.SpecFile);
             var findings = hasCluster
-                ? Examination.Of(await FactsReader.ReadAsync(LocalCluster.Open(paths, time), time, cancellationToken))
-                : await ExamineMachineAsync(paths, time, cancellationToken);
+                ? Examination.Of(await FactsReader.ReadAsync(result.Kinds.Open(paths, time), time, cancellationToken))
+                : await ExamineMachineAsync(result.Kinds, paths, time, cancellationToken);
             await Console.Out.WriteAsync(result.GetValue(output) is null ? Diagnosis.Text(findings) : Diagnosis.Metrics(findings),
                 CancellationToken.None);
             if (result.GetValue(output) is null && ClusterSpec.Load(paths) is { IsWorker: true })
@@ -47,11 +47,13 @@ public static class DoctorCommand
     }
 
     /// <summary>Without a cluster, the machine is checked for the one that <c>mk up</c> would start.</summary>
-    private static async Task<IReadOnlyList<CheckResult>> ExamineMachineAsync(ClusterPaths paths, TimeProvider time,
+    private static async Task<IReadOnlyList<CheckResult>> ExamineMachineAsync(KindTable kinds, ClusterPaths paths, TimeProvider time,
         CancellationToken cancellationToken)
     {
-        var cluster = new LocalCluster(await LocalMachine.AdaptAsync(new ClusterSpec(), [], cancellationToken), paths, time);
-        var machine = new MachineFacts { Problems = await LocalMachine.InspectAsync(cluster, cancellationToken) };
-        return [.. Examination.Of(new Facts { Now = time.GetUtcNow(), Machine = machine }).Where(r => r.Check == Examination.MachineIsFit)];
+        var kind = kinds.Of(new ClusterSpec());
+        var spec = await kind.Lifecycle.AdaptAsync(kind.PlanOf(new ClusterSpec()), [], cancellationToken);
+        var problems = await kind.Lifecycle.InspectAsync(new LocalCluster(kind, spec, paths, time), cancellationToken);
+        var facts = new Facts { Kinds = kinds, Now = time.GetUtcNow(), Machine = new MachineFacts { Problems = problems } };
+        return [.. Examination.Of(facts).Where(r => r.Check == Examination.MachineIsFit)];
     }
 }

@@ -26,17 +26,18 @@ public static class DownCommand
         command.SetAction(async (result, cancellationToken) =>
         {
             var paths = ClusterPaths.From(result.GetValue(state));
-            using var turn = Admission.KindIn(paths) is { } kind ? await kind.Commands().LockAsync(paths, time, cancellationToken) : null;
+            var kind = Admission.KindIn(paths, result.Kinds);
+            using var turn = kind is not null ? await kind.Commands().LockAsync(paths, time, cancellationToken) : null;
             var (progress, limit) = (new Progress(Console.Error, time), timeout.Read(result));
-            if (result.GetValue(wipe)) await new StateWipe(paths, progress, time).RunAsync(limit, cancellationToken);
-            else await StopAsync(LocalCluster.Open(paths, time), limit, progress, cancellationToken);
+            if (result.GetValue(wipe)) await new StateWipe(result.Kinds, paths, progress, time).RunAsync(limit, cancellationToken);
+            else await StopAsync(result.Kinds.Open(paths, time), limit, progress, cancellationToken);
         });
         return command;
     }
 
     /// <param name="timeout">For each call to a container runtime.</param>
     internal static Task StopAsync(LocalCluster cluster, TimeSpan timeout, Progress progress, CancellationToken cancellationToken) =>
-        cluster.StopAsync(async (socket, token) =>
+        cluster.Kind.Lifecycle.StopAsync(cluster, async (socket, token) =>
         {
             var (removed, failure) = await NodeSandboxes.RemoveAllAsync(socket, timeout, token);
             var fate = cluster.Spec.ExternalRuntime is null ? "will be killed" : "may keep running";

@@ -91,7 +91,7 @@ public static class DrillCommand
         command.RequiresRoot();
         command.SetAction(async (result, cancellationToken) =>
         {
-            var reports = await RunAsync(choose(result), LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time),
+            var reports = await RunAsync(choose(result), result.OpenCluster(state, time),
                 result.GetValue(report), result.GetValue(output) is not null, time, cancellationToken);
             return reports.All(r => r.Passed) ? 0 : 1;
         });

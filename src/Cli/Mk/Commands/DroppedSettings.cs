@@ -46,7 +46,7 @@ internal sealed class DroppedSettings(ParseResult result, Progress progress)
         Print(AddressPools.Flag, addresses, ListChange.IsRemoval);
     }
 
-    private static SavedLists ListsOf(ClusterSpec spec) => spec.Kind.Commands().ListsOf(spec);
+    private SavedLists ListsOf(ClusterSpec spec) => result.Kinds.Of(spec).Commands().ListsOf(spec);
 
     private static List<string> Missing(IEnumerable<string>? before, IEnumerable<string>? after) =>
         [.. (before ?? []).Except(after ?? [], StringComparer.Ordinal)];

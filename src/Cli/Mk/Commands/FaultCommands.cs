@@ -57,7 +57,7 @@ public static class FaultCommands
                 "it has no cuts or disk faults; use `mk start NODE` for a dead node, and `mk fault` for the faults of a client"));
         command.SetAction(async (result, cancellationToken) =>
         {
-            var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            var cluster = result.OpenCluster(state, time);
             cluster.Kind.Targets().RequireOwn(cluster, "heal", result.GetValue(names) ?? []);
             string?[] given = result.GetValue(names) is { Length: > 0 } some ? some : (string?[])[null];
             foreach (var name in given)
@@ -95,7 +95,7 @@ public static class FaultCommands
         command.RequiresRoot();
         command.SetAction(async (result, cancellationToken) =>
         {
-            var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            var cluster = result.OpenCluster(state, time);
             cluster.Kind.Targets().RequireOwn(cluster, command.Name, result.GetValue(names)!);
             foreach (var name in result.GetValue(names)!)
                 await Console.Out.WriteLineAsync($"{name}: {await act(cluster, name, result, cancellationToken)}", CancellationToken.None);

@@ -39,3 +39,18 @@ internal interface IKindCommands
     /// <summary>Waits until no other program starts or stops the cluster. Null if the kind has no such lock.</summary>
     Task<IDisposable?> LockAsync(ClusterPaths paths, TimeProvider time, CancellationToken cancellationToken);
 }
+
+/// <summary>A kind of cluster to which <c>mk</c> has added its commands. All kinds in its table are.</summary>
+internal interface IWithCommands
+{
+    IKindCommands Commands { get; }
+
+    IKindTargets Targets { get; }
+}
+
+internal static class KindCommands
+{
+    public static IKindCommands Commands(this ClusterKind kind) => ((IWithCommands)kind).Commands;
+
+    public static IKindTargets Targets(this ClusterKind kind) => ((IWithCommands)kind).Targets;
+}

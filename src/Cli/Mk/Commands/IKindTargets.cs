@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -8,7 +9,7 @@ namespace MiniKube.Cli.Mk.Commands;
 internal interface IKindTargets
 {
     /// <summary>The nodes to offer for the completion of a command.</summary>
-    IEnumerable<string> NodeNames(ClusterSpec spec, string verb);
+    IEnumerable<string> NodeNames(ClusterPlan plan, string verb);
 
     /// <summary>Whether the cluster has nodes that commands cannot reach from here.</summary>
     bool HasNodesElsewhere(LocalCluster cluster);

@@ -87,7 +87,7 @@ public sealed partial class ImageCommand(TimeProvider time)
     private (LocalCluster Cluster, IReadOnlyList<int> Nodes) Open(ParseResult result, string verb)
     {
         var (paths, names) = (ClusterPaths.From(result.GetValue(_state)), NodeNames(result));
-        var cluster = LocalCluster.Open(paths, time);
+        var cluster = result.Kinds.Open(paths, time);
         cluster.Kind.Targets().RequireOwn(cluster, $"image {verb} --nodes", names);
         return (cluster, names.Length > 0 ? [.. names.Select(cluster.RequireNode)] : cluster.Plan.NodeNumbers);
     }

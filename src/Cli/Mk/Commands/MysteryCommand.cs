@@ -30,16 +30,16 @@ internal static class MysteryCommand
         new Need(ClusterFeatures.Mysteries,
             "mysteries need a cluster of `mk up`, because they change the processes and files of all its nodes"));
 
-    private static Command List() => Print(new Command("list", "List the mysteries"), (paths, isJson) =>
+    private static Command List() => Print(new Command("list", "List the mysteries"), (kinds, paths, isJson) =>
     {
         var spec = ClusterSpec.Load(paths);
-        var all = MysteryCatalogue.All.Select(m => ListedMystery.Of(m, spec)).ToList();
+        var all = MysteryCatalogue.All.Select(m => ListedMystery.Of(m, spec, kinds)).ToList();
         return isJson ? JsonSerializer.Serialize(all, MysteryJson.Default.ListListedMystery)
             : TextTable.Format(["NAME", "GRADE", "WHAT IS REPORTED", "NEEDS"],
                 all.Select(m => new[] { m.Name, m.Grade, m.Title, m.Needs?.Split(';')[0] ?? "" }));
     });
 
-    private static Command Status() => Print(new Command("status", "Show the report again, and the hints so far"), (paths, isJson) =>
+    private static Command Status() => Print(new Command("status", "Show the report again, and the hints so far"), (_, paths, isJson) =>
     {
         var view = MysteryView.Of((isJson ? MysteryState.Find(paths) : null) ?? MysteryState.Require(paths));
         return isJson ? JsonSerializer.Serialize(view, MysteryJson.Default.MysteryView)
@@ -152,13 +152,14 @@ internal static class MysteryCommand
     private static int NewSeed() => RandomNumberGenerator.GetInt32(1, 100_000);
 
     /// <summary>A command that only reads the state folder.</summary>
-    private static Command Print(Command command, Func<ClusterPaths, bool, string> text)
+    private static Command Print(Command command, Func<KindTable, ClusterPaths, bool, string> text)
     {
         var output = new Option<string?>("--output", "-o") { Description = "output format: json", HelpName = "FORMAT" };
         var state = StateOption.Create();
         command.Options.Add(output.AcceptOnlyFromAmong("json"));
         command.Options.Add(state);
-        command.SetAction((result, _) => SayAsync(text(ClusterPaths.From(result.GetValue(state)), result.GetValue(output) is not null)));
+        command.SetAction((result, _) =>
+            SayAsync(text(result.Kinds, ClusterPaths.From(result.GetValue(state)), result.GetValue(output) is not null)));
         return command;
     }
 
@@ -170,7 +171,7 @@ internal static class MysteryCommand
         command.Options.Add(state);
         command.SetAction(async (result, cancellationToken) =>
         {
-            var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            var cluster = result.OpenCluster(state, time);
             using var alone = MysteryRunner.Lock(cluster.Paths);
             await using var client = cluster.Connect();
             return await act(result, cluster, client, cancellationToken);

@@ -70,7 +70,7 @@ public static class ProcessCommands
         command.Hidden = true;
         command.SetAction(async (result, cancellationToken) =>
         {
-            var process = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time).Process(result.GetValue(name)!);
+            var process = result.OpenCluster(state, time).Process(result.GetValue(name)!);
             await new CrashRestart(process, time).RunAsync(result.GetValue(pid), result.GetValue(code), cancellationToken);
             return 0;
         });
@@ -105,7 +105,7 @@ public static class ProcessCommands
         command.RequiresRoot().WorksEverywhere();
         command.SetAction(async (result, cancellationToken) =>
         {
-            var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            var cluster = result.OpenCluster(state, time);
             var targets = cluster.Kind.Targets();
             targets.RequireOwn(cluster, verb, result.GetValue(names)!);
             var simulated = targets.NodesWithoutProcesses(cluster, result.GetValue(names)!);

@@ -74,7 +74,7 @@ internal sealed class RehearseCommand(TimeProvider time)
         files.Check();
         var gate = RehearsalGate.Of(result.GetValue(_failOn), result.GetValue(_accept));
         var style = new UpgradeStyle(result.GetValue(_surge), result.GetValue(_maxUnavailable));
-        using var kept = result.GetValue(_keep) ? new KeptCopy(files.Cluster, time) : null;
+        using var kept = result.GetValue(_keep) ? new KeptCopy(result.Kinds, files.Cluster, time) : null;
         List<string> notes = [];
         var changes = result.GetValue(_changes) is [_, ..] manifests ? CopyReader.ReadChanges(manifests, notes) : [];
         var copy = await ReadAsync(result, cancellationToken);

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Cluster.Model;
 namespace MiniKube.Cli.Mk.Commands;
 
 /// <summary><c>mk down --wipe</c>, the only command that deletes volumes, backups or the recovery key.</summary>
-internal sealed class StateWipe(ClusterPaths paths, Progress progress, TimeProvider time)
+internal sealed class StateWipe(KindTable kinds, ClusterPaths paths, Progress progress, TimeProvider time)
 {
     private readonly KeptData _kept = new(paths);
 
@@ -27,7 +27,7 @@ internal sealed class StateWipe(ClusterPaths paths, Progress progress, TimeProvi
         }
         else
         {
-            await DeleteClusterAsync(LocalCluster.Open(paths, time), timeout, cancellationToken);
+            await DeleteClusterAsync(kinds.Open(paths, time), timeout, cancellationToken);
         }
 
         progress.Line("✓", "state", Directory.Exists(paths.Root) ? $"deleted from {paths.Root}" : $"{paths.Root} deleted");
@@ -41,7 +41,7 @@ internal sealed class StateWipe(ClusterPaths paths, Progress progress, TimeProvi
         if (kind.ConfirmsWipe || _kept.HasFormerCluster) await ConfirmAsync(cancellationToken);
         await DownCommand.StopAsync(cluster, timeout, progress, cancellationToken);
         await kind.ForgetAsync(cluster, progress, cancellationToken);
-        paths.Delete();
+        StateFolder.Delete(paths);
     }
 
     private async Task ConfirmAsync(CancellationToken cancellationToken)

@@ -31,7 +31,7 @@ public static class StatusCommand
         command.WorksEverywhere();
         command.SetAction(async (result, cancellationToken) =>
         {
-            var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            var cluster = result.OpenCluster(state, time);
             var kind = cluster.Kind.Commands();
             while (result.GetValue(watch))
             {

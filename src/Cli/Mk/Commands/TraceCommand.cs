@@ -51,7 +51,7 @@ internal sealed class TraceCommand(TimeProvider time)
         var collector = result.GetValue(_otlp) is not { } address ? null : TraceExport.ParseEndpoint(address)
             ?? throw new CommandException($"--otlp must be HOST:PORT, such as localhost:4317, not \"{address}\"");
 
-        var traces = new ClusterTraces(ClusterPaths.From(result.GetValue(_state)), time);
+        var traces = new ClusterTraces(result.Kinds, ClusterPaths.From(result.GetValue(_state)), time);
         var ns = result.GetValue(_ns) is { Length: > 0 } given ? given : await CurrentNamespaceAsync();
         var subject = ClusterTraces.SubjectOf(await ResolveAsync(type, traces.Cluster, cancellationToken), ns, name);
         var graph = traces.Read();

@@ -93,20 +93,27 @@ public sealed class UpCommand
 
         // A wipe would delete the files in a folder such as logs. The folders of containers are prepared before the first start.
         if (saved is null && result.GetValue(_containers) is null) MachineFolder.RequireUnused(paths);
+
+        // The flags change the saved spec, or the default one. The spec decides the kind of cluster, and the kind makes the plan.
         var wanted = _components.Apply(result, _size.Apply(result, Apply(result, Defaults(result, saved)), isNew: saved is null));
-        var spec = await LocalMachine.AdaptAsync(StoreGrowth.Plan(wanted, saved),
-            saved is null ? _networks.Given(result) : null, cancellationToken);
+        var kind = result.Kinds.Of(wanted);
+        var givenNetworks = saved is null ? _networks.Given(result) : null;
+        var spec = await kind.Lifecycle.AdaptAsync(kind.PlanOf(StoreGrowth.Plan(wanted, saved)), givenNetworks, cancellationToken);
         var user = await SudoUser.FindAsync(cancellationToken);
-        var cluster = new LocalCluster(spec, paths, time) { Timeout = _timeout.Read(result), User = user };
+        var cluster = new LocalCluster(kind, spec, paths, time) { Timeout = _timeout.Read(result), User = user };
+
+        // ClusterStarter.RunAsync has the steps of the start. If it fails with new flags for components, they are taken back.
         var flags = new FlagChange(cluster, saved, progress);
         await flags.CheckAsync(cancellationToken);
         new DroppedSettings(result, progress).Report(saved ?? spec, spec);
-        await Mysteries.MysteryRunner.PrepareUpAsync(paths, progress, time, cancellationToken);
-        await flags.RunAsync(planned => planned.StartAsync(progress, cancellationToken), cancellationToken);
+        await Mysteries.MysteryRunner.PrepareUpAsync(result.Kinds, paths, progress, time, cancellationToken);
+        await flags.RunAsync(planned => kind.Lifecycle.StartAsync(planned, progress, cancellationToken), cancellationToken);
         await new StoreGrowth(cluster, progress, time).RunAsync(cancellationToken);
+
+        // The user gets a context for kubectl, and is told what runs where.
         var context = user is null ? null : await new UserKubeconfig(user, paths, progress).AddAsync(cancellationToken);
-        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, cancellationToken)),
-            CancellationToken.None);
+        var processes = await cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
+        await Console.Out.WriteAsync("\n" + StatusTable.Placement(processes), CancellationToken.None);
         await Console.Out.WriteLineAsync($"\nThe cluster {UpHints.Verdict(progress)} "
             + cluster.Kind.Commands().NextSteps(cluster, context), CancellationToken.None);
         if (ConsoleProcess.Url(cluster.Spec, paths) is { } url)
@@ -133,11 +140,12 @@ public sealed class UpCommand
         if (saved is not null)
         {
             var wanted = Change(saved);
-            wanted.Validate();
+            result.Kinds.PlanOf(wanted).Validate();
             new DroppedSettings(result, progress).Report(saved, wanted);
         }
 
-        return new SimulatedUp(paths, result.GetValue(_console), _timeout.Read(result), progress, time).RunAsync(Change, cancellationToken);
+        var up = new SimulatedUp(result.Kinds, paths, result.GetValue(_console), _timeout.Read(result), progress, time);
+        return up.RunAsync(Change, cancellationToken);
 
         ClusterSpec Change(ClusterSpec spec) => Apply(result, spec) with { Simulation = _simulated.Apply(result, spec.Simulation!) };
     }
@@ -149,15 +157,15 @@ public sealed class UpCommand
             .FirstOrDefault(o => result.GetResult(o) is { Implicit: false }) is { } given)
             throw new CommandException($"{given.Name} does not apply, because this machine is in a cluster of mk init; "
                 + "add machines with `mk join`, and change settings with `mk init`");
-        var cluster =
-            new LocalCluster(spec, paths, time) { Timeout = _timeout.Read(result), User = await SudoUser.FindAsync(cancellationToken) };
+        var user = await SudoUser.FindAsync(cancellationToken);
+        var cluster = new LocalCluster(result.Kinds.Of(spec), spec, paths, time) { Timeout = _timeout.Read(result), User = user };
         await Machines.UpgradeCommand.StartAsync(new Machines.Member(cluster, time), progress, cancellationToken);
     }
 
     private ClusterSpec Defaults(ParseResult result, ClusterSpec? saved)
     {
         var spec = Apply(result, saved ?? new ClusterSpec { StoreToken = Guid.NewGuid().ToString("N") });
-        return spec.Kind.Commands().WithDefaults(spec, saved);
+        return result.Kinds.Of(spec).Commands().WithDefaults(spec, saved);
     }
 
     private ClusterSpec Apply(ParseResult result, ClusterSpec spec) => _disable.Apply(result, _networks.Apply(result, spec)) with

@@ -36,7 +36,7 @@ public static class WatchCommand
         {
             var format = result.GetValue(output);
             if (format is not (null or "json")) throw new CommandException($"unknown output format \"{format}\"; the only one is json");
-            var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
+            var cluster = result.OpenCluster(state, time);
             var verbs = result.RootCommandResult.Command.Subcommands.Where(c => c.WorksIn(cluster.Kind)).Select(c => c.Name)
                 .ToHashSet(StringComparer.Ordinal);
             return WatchAsync(cluster, format, result.GetValue(summarize) ?? format is null, verbs, time, cancellationToken);

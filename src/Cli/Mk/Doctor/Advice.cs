@@ -20,7 +20,7 @@ internal static class Advice
         + "on the control plane";
 
     /// <summary>For this machine, if it can no longer talk to the cluster.</summary>
-    public static string ResetAndJoin(this Facts facts) => $"run `mk leave {facts.Spec.NodeName(1)}` on the control plane "
+    public static string ResetAndJoin(this Facts facts) => $"run `mk leave {facts.Plan.NodeName(1)}` on the control plane "
         + $"if it still lists this machine, `sudo mk reset` here, and {JoinAgain(!facts.IsWorker)}";
 
     /// <summary>The latest warning about an object, as a sentence after a space; empty if there is none.</summary>

@@ -6,9 +6,11 @@ using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Checkups;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -63,7 +65,12 @@ public sealed record Facts
 
     internal ClusterSpec Spec { get; init; } = new();
 
-    internal IKindDoctor Kind => Spec.Kind.Doctor();
+    /// <summary>Contains the kind of <see cref="Spec"/>.</summary>
+    public required KindTable Kinds { get; init; }
+
+    internal ClusterPlan Plan => Kinds.PlanOf(Spec);
+
+    internal IKindDoctor Kind => Kinds.Of(Spec).Doctor();
 
     internal bool IsFrozen => Problems.OfApi(Processes).Any(p => p.IsOutage);
 

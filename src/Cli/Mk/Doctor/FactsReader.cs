@@ -9,6 +9,7 @@ using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Checkups;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -24,7 +25,7 @@ internal static class FactsReader
 
     public static async Task<Facts> ReadAsync(LocalCluster cluster, TimeProvider time, CancellationToken cancellationToken)
     {
-        var machine = LocalMachine.InspectAsync(cluster, cancellationToken);
+        var machine = cluster.Kind.Lifecycle.InspectAsync(cluster, cancellationToken);
 
         // The routes are read before the pods, so that a pod that ends meanwhile still has its route.
         var routes = MachineReader.HostRoutes();
@@ -69,7 +70,7 @@ internal static class FactsReader
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Limit);
         var reading = ObjectReader.ReadAsync(cluster, isBrief, deadline.Token);
-        var standing = LocalMachine.IdentifyAsync(cluster.Spec, cluster.Paths, cancellationToken);
+        var standing = cluster.Kind.Lifecycle.IdentifyAsync(cluster.Spec, cluster.Paths, cancellationToken);
         var survey = await cluster.Kind.Doctor().SurveyAsync(cluster, sample, time, cancellationToken);
         var processes = survey?.Processes ?? await cluster.Monitor.ReadStatusAsync(sample, cancellationToken);
         var isHurried = Problems.OfApi(processes).Any(p => p.IsOutage) || (isBrief && processes.Any(p => !p.IsHealthy));
@@ -79,6 +80,7 @@ internal static class FactsReader
         var certificates = CertificateFiles.Read(cluster.Paths);
         var facts = new Facts
         {
+            Kinds = new KindTable(cluster.Kind),
             Now = time.GetUtcNow(),
             Spec = cluster.Spec,
             Processes = processes,
@@ -88,7 +90,7 @@ internal static class FactsReader
             ApiFailure = failure ?? (isHurried ? survey?.ApiFailure ?? "" : $"no response within {Limit.TotalSeconds:0}s"),
             CertificateFiles = certificates,
             Certificates = certificates.Where(c => c.Damaged is null).ToDictionary(c => c.Name, c => c.End),
-            NodesWithoutObject = [.. FindUnregistered(cluster.Spec, survey, processes, objects)],
+            NodesWithoutObject = [.. FindUnregistered(cluster.Plan, survey, processes, objects)],
             Machine = cluster.Kind.Doctor().ReadMachine(cluster.Spec) with
             {
                 Standing = await standing,
@@ -126,10 +128,10 @@ internal static class FactsReader
 
     /// <summary>Leaves out what has a finding of its own: machines that are down, joining or removed, and kubelets that do not run.
     /// </summary>
-    internal static IEnumerable<string> FindUnregistered(ClusterSpec spec, MachineSurvey? survey, IReadOnlyList<ProcessStatus> processes,
+    internal static IEnumerable<string> FindUnregistered(ClusterPlan plan, MachineSurvey? survey, IReadOnlyList<ProcessStatus> processes,
         ApiFacts? objects) => survey is not null
         ? survey.Machines.Where(m => m is { LacksNode: true, IsDown: false, IsJoining: false, IsRemoved: false }).Select(m => m.Name)
-        : spec.NodeNumbers.Select(spec.NodeName).Where(node => objects?.Nodes.Any(n => n.Name == node) == false
+        : plan.NodeNumbers.Select(plan.NodeName).Where(node => objects?.Nodes.Any(n => n.Name == node) == false
             && processes.Any(p => p.Process.Name == $"kubelet-{node}" && p.IsHealthy));
 
     private static async Task<PodNetworkResult?> TestPodNetworkAsync(LocalCluster cluster, IReadOnlyList<MachineStatus> all,

@@ -60,3 +60,14 @@ internal interface IKindDoctor
     /// <summary>Of the commands that repair single processes, those that must precede any other repair.</summary>
     IEnumerable<string> Prerequisites(IEnumerable<string> commands);
 }
+
+/// <summary>A kind of cluster to which <c>mk</c> has added the doctor's part. All kinds in its table are.</summary>
+internal interface IWithDoctor
+{
+    IKindDoctor Doctor { get; }
+}
+
+internal static class KindDoctor
+{
+    public static IKindDoctor Doctor(this ClusterKind kind) => ((IWithDoctor)kind).Doctor;
+}

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Images;
 using MiniKube.Machinery.Cluster.Model;
-using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor;
 

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Help;
 
@@ -21,12 +23,12 @@ internal enum CommandGroup
 }
 
 /// <summary>A root command whose help lists the commands in groups.</summary>
-internal sealed class GroupedCommands : RootCommand
+internal sealed class GroupedCommands : RootWithKinds
 {
     private readonly List<(CommandGroup Group, Command Command)> _grouped = [];
 
-    public GroupedCommands(string description)
-        : base(description)
+    public GroupedCommands(string description, KindTable kinds)
+        : base(description, kinds)
     {
         var help = Options.OfType<HelpOption>().Single();
         help.Action = new HelpPrinter((HelpAction)help.Action!);

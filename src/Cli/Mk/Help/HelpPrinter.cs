@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Help;
 
@@ -30,8 +32,8 @@ internal sealed class HelpPrinter(HelpAction usual) : SynchronousCommandLineActi
     /// <summary>Sentences about where the command works and where it needs root; empty if it has no needs.</summary>
     public static string NeedsOf(Command command)
     {
-        var kinds = ClusterKinds.All.Where(command.WorksIn).ToList();
-        var text = kinds.Count == ClusterKinds.All.Count ? "" : $"Works in {Names(kinds)} clusters.";
+        var kinds = command.Kinds.All.Where(command.WorksIn).ToList();
+        var text = kinds.Count == command.Kinds.All.Count ? "" : $"Works in {Names(kinds)} clusters.";
         if (command.DeclaredRoot() is not { } root) return text;
         var withRoot = kinds.FindAll(root.AppliesTo);
         var flag = root.OnlyWith is null ? "" : $" with {root.OnlyWith.Name}";

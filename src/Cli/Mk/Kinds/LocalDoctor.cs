@@ -41,7 +41,7 @@ internal class LocalDoctor : IKindDoctor
     public virtual bool CanTry(Facts facts) => facts is { IsFrozen: false, Objects: not null };
 
     public virtual IEnumerable<Task<List<TrialResult>>> TryOnNodes(TrialReader reader, Facts facts, CancellationToken cancellationToken) =>
-        facts.Spec.NodeNumbers.Select(node => reader.OnNodeAsync(node, cancellationToken));
+        facts.Plan.NodeNumbers.Select(node => reader.OnNodeAsync(node, cancellationToken));
 
     public virtual bool Includes(string alert) => true;
 

@@ -2,6 +2,7 @@ using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Kinds;
@@ -9,10 +10,10 @@ namespace MiniKube.Cli.Mk.Kinds;
 /// <summary>All members of the store are in this state folder.</summary>
 internal class LocalStoreAccess : IKindStore
 {
-    public virtual Task<IReadOnlyList<StoreEndpoint>> MembersAsync(ClusterSpec spec, ClusterPaths paths, string? user,
+    public virtual Task<IReadOnlyList<StoreEndpoint>> MembersAsync(ClusterPlan plan, ClusterPaths paths, string? user,
         CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<StoreEndpoint>>(
-            [.. Enumerable.Range(1, spec.Stores).Select(n => new StoreEndpoint($"store-{n}", spec.Addresses.Store(n)))]);
+            [.. Enumerable.Range(1, plan.Spec.Stores).Select(n => new StoreEndpoint($"store-{n}", plan.Addresses.Store(n)))]);
 
     public virtual string? BucketOf(ClusterSpec spec) => null;
 

@@ -1,6 +1,7 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Kinds;
@@ -8,7 +9,7 @@ namespace MiniKube.Cli.Mk.Kinds;
 /// <summary>All nodes and processes are in this state folder.</summary>
 internal class LocalTargets : IKindTargets
 {
-    public virtual IEnumerable<string> NodeNames(ClusterSpec spec, string verb) => spec.NodeNumbers.Select(spec.NodeName);
+    public virtual IEnumerable<string> NodeNames(ClusterPlan plan, string verb) => plan.NodeNumbers.Select(plan.NodeName);
 
     public virtual bool HasNodesElsewhere(LocalCluster cluster) => false;
 

@@ -4,6 +4,7 @@ using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Kinds;
@@ -11,8 +12,8 @@ namespace MiniKube.Cli.Mk.Kinds;
 /// <summary>This state folder has one member, and the others are on other machines.</summary>
 internal sealed class MachineStoreAccess : LocalStoreAccess
 {
-    public override Task<IReadOnlyList<StoreEndpoint>> MembersAsync(ClusterSpec spec, ClusterPaths paths, string? user,
-        CancellationToken cancellationToken) => MachineStore.MembersAsync(spec, paths, user, cancellationToken);
+    public override Task<IReadOnlyList<StoreEndpoint>> MembersAsync(ClusterPlan plan, ClusterPaths paths, string? user,
+        CancellationToken cancellationToken) => MachineStore.MembersAsync(plan, paths, user, cancellationToken);
 
     public override string? BucketOf(ClusterSpec spec) => spec.IsWorker ? null : spec.RequireMachine().Backups.Url;
 

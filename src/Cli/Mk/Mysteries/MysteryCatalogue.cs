@@ -1,5 +1,6 @@
 using MiniKube.Cli.Mk.Mysteries.Cases;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Mysteries;
 
@@ -35,6 +36,6 @@ internal static class MysteryCatalogue
         ?? throw new CommandException($"mystery \"{name}\" not found; `mk mystery list` shows them");
 
     /// <summary>What a cluster lacks for a mystery; null if nothing.</summary>
-    public static string? Needs(Mystery mystery, ClusterSpec spec) =>
-        spec.Kind.Has(ClusterFeatures.Mysteries) ? mystery.Needs(spec) : "a real cluster of `mk up`";
+    public static string? Needs(Mystery mystery, ClusterSpec spec, KindTable kinds) =>
+        kinds.Of(spec).Has(ClusterFeatures.Mysteries) ? mystery.Needs(spec) : "a real cluster of `mk up`";
 }

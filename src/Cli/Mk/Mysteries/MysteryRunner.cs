@@ -24,12 +24,13 @@ internal sealed class MysteryRunner(LocalCluster cluster, KubeClient client, Tex
     }
 
     /// <summary>Undoes a mystery's changes to the machine before <c>mk up</c>, which they could keep from succeeding.</summary>
-    public static async Task PrepareUpAsync(ClusterPaths paths, Progress steps, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task PrepareUpAsync(KindTable kinds, ClusterPaths paths, Progress steps, TimeProvider time,
+        CancellationToken cancellationToken)
     {
         if (MysteryState.Find(paths) is not { } state || !File.Exists(paths.AdminKubeconfig)) return;
         using var alone = Lock(paths);
         steps.Line("!", "mystery", Installation.Hint("one is running, and this may repair it; `mk mystery end` removes the rest"));
-        var cluster = LocalCluster.Open(paths, time);
+        var cluster = kinds.Open(paths, time);
         await using var client = cluster.Connect();
         await MysteryCatalogue.Find(state.Name).RestoreMachineAsync(new Scene(cluster, client, state.Cast, time, cancellationToken));
     }

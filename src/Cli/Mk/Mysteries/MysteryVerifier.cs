@@ -107,7 +107,8 @@ internal sealed class MysteryVerifier(LocalCluster cluster, KubeClient client, T
             cancellationToken),
         .. cluster.Faults.Read().Select(f => $"{f.Target} has the fault {f.Kind}"),
         .. CertificateInventory.Read(cluster.Paths).Where(c => c.Expires < time.GetUtcNow()).Select(c => $"{c.Name} has expired"),
-        .. MachineReader.CpuLimits(await cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, cancellationToken)).Select(l => $"{l.Key} has {l.Value}"),
+        .. MachineReader.CpuLimits(await cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, cancellationToken))
+            .Select(l => $"{l.Key} has {l.Value}"),
         .. cluster.Processes.Select(p => p.Spec.StaticPod?.Manifest(cluster.Paths)).OfType<string>().Select(File.ReadAllText),
         .. cluster.Plan.NodeNumbers.SelectMany(n => LeakedAddresses.Leaked(cluster.Paths.Node(n))),
     ];

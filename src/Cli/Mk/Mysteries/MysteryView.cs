@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Mysteries;
 
@@ -6,8 +7,10 @@ namespace MiniKube.Cli.Mk.Mysteries;
 internal sealed record ListedMystery(string Name, string Grade, string Title, string? Needs)
 {
     /// <param name="spec">Null for the cluster that <c>mk up</c> starts by default.</param>
-    public static ListedMystery Of(Mystery mystery, ClusterSpec? spec = null) => new(mystery.Name,
-        mystery.Grade.ToString().ToLowerInvariant(), mystery.Title, MysteryCatalogue.Needs(mystery, spec ?? new ClusterSpec()));
+    public static ListedMystery Of(Mystery mystery, ClusterSpec? spec, KindTable kinds) =>
+        new(mystery.Name, GradeOf(mystery), mystery.Title, MysteryCatalogue.Needs(mystery, spec ?? new ClusterSpec(), kinds));
+
+    public static string GradeOf(Mystery mystery) => mystery.Grade.ToString().ToLowerInvariant();
 }
 
 internal sealed record Solution(string Cause, IReadOnlyList<string> Investigation, IReadOnlyList<string> Repair);
@@ -23,7 +26,7 @@ internal sealed record MysteryView(string Name, string Grade, string Title, int 
     {
         var mystery = MysteryCatalogue.Find(state.Name);
         var story = mystery.Tell(state.Cast);
-        return new MysteryView(state.Name, ListedMystery.Of(mystery).Grade, mystery.Title, state.Seed, state.Started, state.IsPlayable,
+        return new MysteryView(state.Name, ListedMystery.GradeOf(mystery), mystery.Title, state.Seed, state.Started, state.IsPlayable,
             story.Report, Typed(story.Hints.Take(state.Hints)), story.Hints.Count, state.IsSolved, state.Reason,
             state.IsRevealed ? new Solution(story.Cause, Typed(story.Investigation), Typed(story.Repair)) : null);
     }

@@ -44,8 +44,8 @@ internal static partial class Admission
     public static ClusterKind? CheckCluster(ParseResult parsed)
     {
         if (ClusterChoice.Find(parsed) is not { } paths) return null;
-        var (command, saved) = (parsed.CommandResult.Command, KindIn(paths));
-        var kind = ClusterChoice.Asked(parsed) == true ? ClusterKinds.Simulated : saved;
+        var (command, saved) = (parsed.CommandResult.Command, KindIn(paths, parsed.Kinds));
+        var kind = ClusterChoice.Asked(parsed) == true ? parsed.Kinds.Of(new SimulationSpec().ToCluster()) : saved;
         if (kind is { NeedsRoot: false }) Installation.OmitSudo();
         if (saved is null) return kind;
         foreach (var need in command.DeclaredNeeds() ?? []) need.Check($"\"{command.FullName()}\"", saved, paths);
@@ -55,7 +55,7 @@ internal static partial class Admission
     }
 
     /// <summary>Null if the folder has no cluster that this user can read.</summary>
-    public static ClusterKind? KindIn(ClusterPaths paths) => SpecIn(paths)?.Kind;
+    public static ClusterKind? KindIn(ClusterPaths paths, KindTable kinds) => SpecIn(paths) is { } spec ? kinds.Of(spec) : null;
 
     /// <inheritdoc cref="KindIn"/>
     public static ClusterSpec? SpecIn(ClusterPaths paths)

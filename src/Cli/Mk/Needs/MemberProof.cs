@@ -30,7 +30,7 @@ internal static class MemberProof
         var command = parsed.CommandResult.Command.FullName();
         if (Harmless.Contains(command) || ClusterChoice.FindActor(parsed) is not { } paths) return;
         if (Admission.SpecIn(paths) is not { } spec || UnfinishedChange.Read(paths) == MachineChange.Clear) return;
-        var standing = LocalMachine.IdentifyAsync(spec, paths, CancellationToken.None).GetAwaiter().GetResult();
+        var standing = parsed.Kinds.Of(spec).Lifecycle.IdentifyAsync(spec, paths, CancellationToken.None).GetAwaiter().GetResult();
         if (!Allows(standing, command)) throw Refusal(standing, spec.RequireMachine());
     }
 

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.StoreAccess;
@@ -8,7 +9,7 @@ namespace MiniKube.Cli.Mk.StoreAccess;
 internal interface IKindStore
 {
     /// <summary>The members, in the order in which they are tried.</summary>
-    Task<IReadOnlyList<StoreEndpoint>> MembersAsync(ClusterSpec spec, ClusterPaths paths, string? user,
+    Task<IReadOnlyList<StoreEndpoint>> MembersAsync(ClusterPlan plan, ClusterPaths paths, string? user,
         CancellationToken cancellationToken);
 
     /// <summary>The URL to which this state folder uploads its backups; null for none.</summary>
@@ -28,4 +29,15 @@ internal interface IKindStore
 
     /// <summary>Runs <c>mk store recover</c>, and returns its exit code. Changes nothing unless it is confirmed.</summary>
     Task<int> RecoverAsync(LocalCluster cluster, bool confirmed, TimeProvider time, CancellationToken cancellationToken);
+}
+
+/// <summary>A kind of cluster to which <c>mk</c> has added the access to the store. All kinds in its table are.</summary>
+internal interface IWithStore
+{
+    IKindStore Store { get; }
+}
+
+internal static class KindStore
+{
+    public static IKindStore Store(this ClusterKind kind) => ((IWithStore)kind).Store;
 }

@@ -26,14 +26,15 @@ internal static class MachineStore
     {
         if (spec is { IsWorker: true } worker)
             throw new CommandException(
-                $"{worker.NodeName(1)} is a worker and has no store; run this command on a machine of the control plane");
+                $"{worker.RequireMachine().Name} is a worker and has no store; run this command on a machine of the control plane");
     }
 
     /// <summary>The members, this machine's first. If it does not respond, they are learned from the other machines.</summary>
-    public static async Task<IReadOnlyList<StoreEndpoint>> MembersAsync(ClusterSpec spec, ClusterPaths paths, string? user,
+    public static async Task<IReadOnlyList<StoreEndpoint>> MembersAsync(ClusterPlan plan, ClusterPaths paths, string? user,
         CancellationToken cancellationToken)
     {
-        var own = new StoreEndpoint(spec.Machine!.StoreName, spec.Addresses.Store(1));
+        var spec = plan.Spec;
+        var own = new StoreEndpoint(spec.Machine!.StoreName, plan.Addresses.Store(1));
         var target = StoreTarget.Of(paths, [own, .. KnownPeers(spec, paths).Select(AtPeer).Where(m => m.Url != own.Url)], user);
         foreach (var member in target.Members)
         {

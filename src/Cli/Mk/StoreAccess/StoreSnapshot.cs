@@ -57,7 +57,7 @@ public static class StoreSnapshot
         // Gives the cluster a new ID, even if the same file has been restored before.
         var token = $"--initial-cluster-token={Guid.NewGuid():N}";
         SetAside(cluster);
-        var plan = ClusterLayout.Plan(cluster.Spec with { StoresGrowingFrom = null }, cluster.Paths);
+        var plan = cluster.Kind.PlanOf(cluster.Spec with { StoresGrowingFrom = null }).Processes(cluster.Paths);
         foreach (var store in plan.Where(p => p.Kind == ProcessKind.Store))
         {
             var identity = cluster.Kind.Store().RestoreFlags(cluster, store);

@@ -5,6 +5,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
@@ -76,7 +77,7 @@ public sealed class StoreTarget
                 {
                     User = arguments.GetValue(user),
                 }
-                : await LocalAsync(paths, arguments.GetValue(user), cancellationToken);
+                : await LocalAsync(arguments.Kinds, paths, arguments.GetValue(user), cancellationToken);
             target._dialTimeout = dial.Read(arguments);
             try
             {
@@ -172,13 +173,14 @@ public sealed class StoreTarget
     private static string CauseOf(Exception e) =>
         e is RpcException { InnerException: null } refusal ? refusal.Status.Detail : e.GetBaseException().Message;
 
-    internal static async Task<StoreTarget> LocalAsync(ClusterPaths paths, string? user, CancellationToken cancellationToken)
+    internal static async Task<StoreTarget> LocalAsync(KindTable kinds, ClusterPaths paths, string? user,
+        CancellationToken cancellationToken)
     {
         var spec = ClusterSpec.Load(paths)
             ?? throw new CommandException(
                 $"no cluster found in {paths.Root}; start one with `mk up`, or specify another store with --endpoints");
         MachineStore.RequireMember(spec);
-        return Of(paths, await spec.Kind.Store().MembersAsync(spec, paths, user, cancellationToken), user);
+        return Of(paths, await kinds.Of(spec).Store().MembersAsync(kinds.PlanOf(spec), paths, user, cancellationToken), user);
     }
 
     /// <summary>Members that accept the certificates of a state folder.</summary>

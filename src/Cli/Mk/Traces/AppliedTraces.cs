@@ -1,6 +1,7 @@
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Traces;
 
@@ -20,9 +21,9 @@ internal sealed class AppliedTraces
     private readonly DateTimeOffset _began;
 
     /// <exception cref="CommandException">The session's cluster records nothing here.</exception>
-    public AppliedTraces(ApiSession session, TimeProvider time)
+    public AppliedTraces(ApiSession session, KindTable kinds, TimeProvider time)
     {
-        (_traces, _time, _began) = (new ClusterTraces(ClusterPaths.From(null), time), time, time.GetUtcNow());
+        (_traces, _time, _began) = (new ClusterTraces(kinds, ClusterPaths.From(null), time), time, time.GetUtcNow());
         var paths = _traces.Cluster.Paths;
         if (KubeConfigFile.Load(paths.AdminKubeconfig, null).Server != session.Client.Server)
             throw new CommandException($"--trace follows the cluster in {paths.Root}, but this request would go to "

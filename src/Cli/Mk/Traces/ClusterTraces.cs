@@ -15,9 +15,9 @@ internal sealed class ClusterTraces
 
     /// <exception cref="CommandException">The cluster records nothing.</exception>
     /// <exception cref="ClusterException">There is no cluster, or it belongs to another user.</exception>
-    public ClusterTraces(ClusterPaths paths, TimeProvider time)
+    public ClusterTraces(KindTable kinds, ClusterPaths paths, TimeProvider time)
     {
-        (Cluster, _time) = (LocalCluster.Open(paths, time), time);
+        (Cluster, _time) = (kinds.Open(paths, time), time);
         SharedNeeds.Traces.Check("tracing", Cluster.Kind, paths);
         if (Cluster.Spec.Tracing == false || !Directory.Exists(paths.Traces))
             throw new CommandException("this cluster records no changes; run `mk down`, and then `mk up --tracing`");

@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.Scheduler.Extenders;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Preemption;
 using MiniKube.ControlPlane.Scheduler.Storage;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Client.Events;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;

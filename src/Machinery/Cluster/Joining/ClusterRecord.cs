@@ -88,7 +88,7 @@ public sealed record ClusterRecord(ClusterSettings Settings, IReadOnlyList<Contr
     private const string MachinePrefix = "control-plane.";
 
     /// <summary>Whether the certificate of an API server is valid for a name in lower case, or for an address.</summary>
-    public bool IsServerName(string name) => Pki.PkiPlan.ApiNames.Concat(Settings.TlsSans).Concat(ControlPlane.Select(m => m.Name))
+    public bool IsServerName(string name) => Planning.PkiPlan.ApiNames.Concat(Settings.TlsSans).Concat(ControlPlane.Select(m => m.Name))
         .Any(taken => taken == name || (name.Split('.', 2) is [_, var domain] && taken == $"*.{domain}")) || name == Settings.ApiAddress;
 
     /// <exception cref="ClusterException">Somebody has damaged it.</exception>

@@ -39,13 +39,13 @@ public static class MachineApiAddress
 
     /// <summary>Gives a machine of the control plane the cluster's address, or none. The certificate has it before the proxy does.
     /// </summary>
-    public static async Task AdoptAsync(string? address, LocalCluster cluster, CancellationToken cancellationToken)
+    public static async Task AdoptAsync(string? address, ClusterKind kind, ClusterPaths paths, TimeProvider time,
+        CancellationToken cancellationToken)
     {
-        var paths = cluster.Paths;
         if (ClusterSpec.Load(paths) is not { IsWorker: false } spec) return;
         var machine = spec.RequireMachine();
         if (machine.ApiAddress == address && IsWritten(address, paths)) return;
-        var changed = cluster.With(spec.On(machine with { ApiAddress = address }));
+        var changed = new LocalCluster(kind, spec.On(machine with { ApiAddress = address }), paths, time);
         changed.Spec.Save(paths);
         await new MachineCertificates(changed).EnsureAsync(cancellationToken).ConfigureAwait(false);
         Write(address, paths);

@@ -31,7 +31,8 @@ public sealed class MachineCertificates(LocalCluster cluster)
     /// <returns>How many certificates were issued.</returns>
     public async Task<int> EnsureAsync(CancellationToken cancellationToken)
     {
-        using var _ = await FileLock.TakeAsync(Path.Combine(_paths.Run, "certificates.lock"), _time, cancellationToken).ConfigureAwait(false);
+        using var _ = await FileLock.TakeAsync(Path.Combine(_paths.Run, "certificates.lock"), _time, cancellationToken)
+            .ConfigureAwait(false);
         var (pki, plan) = (new ClusterPki(_paths, _time), cluster.Plan.Certificates);
         var issued = pki.Ensure(plan);
         if (IsDue() || !HasAllNames(plan)) issued = pki.Renew(plan);

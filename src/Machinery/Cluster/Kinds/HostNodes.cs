@@ -4,7 +4,6 @@ using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Model;
-using MiniKube.Machinery.Cluster.Packages;
 using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Protections;
 using MiniKube.Machinery.Cluster.Status;
@@ -27,7 +26,7 @@ internal abstract class HostNodes(LocalCluster cluster) : INodeProvider
     public virtual RuntimeMachine PrepareRuntime()
     {
         RuntimeCopies.Ensure(Cluster.Paths, Programs.Find);
-        var machine = ReadRuntime() with { HasNodeCniPrograms = true };
+        var machine = HostRuntime.Read() with { HasNodeCniPrograms = true };
         foreach (var n in Cluster.Plan.NodeNumbers)
             NodeCniPrograms.Prepare(new NodeFolders(n, Cluster.Paths).CniPrograms, machine.CniFolder);
         return machine;
@@ -41,15 +40,4 @@ internal abstract class HostNodes(LocalCluster cluster) : INodeProvider
     public bool HasEnded(int node, string containerId) => Cluster.Spec.ExternalRuntime is null
         ? !Directory.Exists(Path.Combine(Cluster.Paths.Containers(node), containerId))
         : !ExternalRuntime.Runs(containerId);
-
-    /// <summary>Looks at the programs and the kernel of this machine.</summary>
-    internal static RuntimeMachine ReadRuntime()
-    {
-        var path = Environment.GetEnvironmentVariable("PATH") ?? "";
-        var cniFolder = DebianPackages.CniFolder(DebianPackages.Exists) ?? RuntimeMachine.Container.CniFolder;
-        return new RuntimeMachine(cniFolder, KernelChecks.OfMachine.MayLowerOomScores, RuntimeShim.Find(path))
-        {
-            Nvidia = NvidiaRuntimes.Find(path, "/etc/containerd"),
-        };
-    }
 }

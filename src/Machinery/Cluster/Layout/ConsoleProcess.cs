@@ -12,8 +12,8 @@ public static class ConsoleProcess
         Name = "console",
         Kind = ProcessKind.Console,
         FileName = paths.Binary("mk-console"),
-        Address = Address(plan),
-        HealthUrl = Address(plan) + "/livez",
+        Address = Address(plan.Spec),
+        HealthUrl = Address(plan.Spec) + "/livez",
         LogFile = paths.Log("console"),
         Environment = RuntimeSettings.Agent,
         Arguments =

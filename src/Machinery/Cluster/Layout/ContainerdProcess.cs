@@ -37,7 +37,7 @@ public static class ContainerdProcess
     /// the CPU time.</param>
     /// <param name="shims">Further handlers.</param>
     public static string Config(int n, ClusterPaths paths, string? runtime = null, IReadOnlyList<RuntimeShim>? shims = null) =>
-        Config(n, paths, RuntimeMachine.Read() with { Shims = shims ?? [], Nvidia = NvidiaRuntimes.None }, runtime);
+        Config(n, paths, HostRuntime.Read() with { Shims = shims ?? [], Nvidia = NvidiaRuntimes.None }, runtime);
 
     internal static string Config(int n, ClusterPaths paths, RuntimeMachine machine, string? runtime = null)
     {

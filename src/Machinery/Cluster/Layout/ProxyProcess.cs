@@ -12,7 +12,8 @@ public static class ProxyProcess
         var name = $"proxy-{node}";
         // Without Services it still makes the routes and policies of pods, and leaves the usual ports to kube-proxy.
         var (mode, healthPort) = plan.Spec.IsDisabled(OptionalParts.Proxy) ? ("none", 10356) : (plan.Spec.ProxyMode, 10256);
-        string[] balancers = plan.Spec.IsDisabled(OptionalParts.LoadBalancer) ? [] : [$"--load-balancer-cidrs={plan.Network.LoadBalancerCidr}"];
+        string[] balancers =
+            plan.Spec.IsDisabled(OptionalParts.LoadBalancer) ? [] : [$"--load-balancer-cidrs={plan.Network.LoadBalancerCidr}"];
         var address = $"{plan.NodeIp(n)}:{healthPort}";
         // Including those that can be added later, without a restart of the proxy.
         var servers = Enumerable.Range(1, ClusterSpec.MaxReplicas).Select(plan.Addresses.ApiServer);

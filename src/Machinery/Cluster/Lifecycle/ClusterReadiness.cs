@@ -120,7 +120,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
         var networks = string.Join('\n', nodes.Select(n => $"{n.Name} {n.AllowsAnyPodAddress} {string.Join(' ', n.PodCidrs)}"));
         if (networks == _appliedNetworks) return nodes;
         _filterProblem = await cluster.Nodes.FilterSourcesAsync(nodes, cancellationToken).ConfigureAwait(false);
-        await BridgeNetwork.RouteAsync(cluster.Spec, nodes, cancellationToken).ConfigureAwait(false);
+        await BridgeNetwork.RouteAsync(cluster.Plan, nodes, cancellationToken).ConfigureAwait(false);
         _appliedNetworks = networks;
         return nodes;
     }

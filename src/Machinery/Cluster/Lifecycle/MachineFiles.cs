@@ -7,7 +7,7 @@ using MiniKube.Machinery.Cluster.Processes;
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 
 /// <summary>The files that a machine derives from its spec and its keys: certificates, configuration and the copies of programs.</summary>
-internal sealed class MachineFiles(LocalCluster cluster, Progress progress, TimeProvider time)
+internal sealed class MachineFiles(LocalCluster cluster, Progress progress)
 {
     private readonly ClusterPaths _paths = cluster.Paths;
     private readonly MachineSpec _machine = cluster.Spec.Machine!;

@@ -57,7 +57,7 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
         if (!MachineIdentity.HasAddress(_machine.Address))
             throw new ClusterException($"this machine does not have the address {_machine.Address}, so it does not start as "
                 + $"{_machine.Name}; see `mk doctor`");
-        await new MachineFiles(cluster, progress, time).RepairAsync(cancellationToken).ConfigureAwait(false);
+        await new MachineFiles(cluster, progress).RepairAsync(cancellationToken).ConfigureAwait(false);
         await MachineKernel.PrepareBootAsync(cluster, progress, cancellationToken).ConfigureAwait(false);
     }
 
@@ -87,7 +87,7 @@ public sealed class MachineStarter(LocalCluster cluster, Progress progress, Time
     {
         MachineFolder.Create(cluster);
         HardwareRecord.Save(_machine.Address, _paths);
-        await new MachineFiles(cluster, progress, time).WriteAsync(cancellationToken).ConfigureAwait(false);
+        await new MachineFiles(cluster, progress).WriteAsync(cancellationToken).ConfigureAwait(false);
         await cluster.Nodes.CreateAsync(progress, cancellationToken).ConfigureAwait(false);
         if (cluster.Spec.ConsolePort != 0 && !File.Exists(_paths.ConsoleToken)) Hosting.Tls.PemFiles.WritePrivate(_paths.ConsoleToken, "");
         if (cluster.User is { } user) await user.ShareAsync(_paths, cancellationToken).ConfigureAwait(false);

@@ -24,15 +24,15 @@ internal static class Preflight
     /// <summary>Changes nothing. Without root, the firewall is not checked.</summary>
     public static async Task<IReadOnlyList<MachineProblem>> InspectAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
-        var missing = DebianPackages.Missing(cluster.Spec);
+        var missing = DebianPackages.Missing(cluster.Plan);
         List<MachineProblem> problems = [.. await BasicProblemsAsync(cluster, missing, cancellationToken).ConfigureAwait(false)];
         if (!Environment.IsPrivilegedProcess || missing.Any(p => p.IsRequired)) return problems;
         problems.AddRange(await MachineIptables.ProblemsAsync(cancellationToken).ConfigureAwait(false));
         if (ClusterOwner.FindOther(cluster.Paths) is not null || BridgeNetwork.Namespaces().Count == 0) return problems;
-        if (await WayOut.FindDamageAsync(cluster.Spec, cancellationToken).ConfigureAwait(false) is { Length: > 0 } damage)
+        if (await WayOut.FindDamageAsync(cluster.Plan, cancellationToken).ConfigureAwait(false) is { Length: > 0 } damage)
             problems.Add(new(true, $"the way out of the machine is broken: {damage}", "Traffic through the machine is lost.", "mk up"));
         else if (cluster.Faults.Read().Count == 0
-            && await NetworkChecks.FirewallAsync(cluster.Spec, cancellationToken).ConfigureAwait(false) is { } p)
+            && await NetworkChecks.FirewallAsync(cluster.Plan, cancellationToken).ConfigureAwait(false) is { } p)
             problems.Add(p);
         return problems;
     }
@@ -42,7 +42,7 @@ internal static class Preflight
     public static async Task PrepareAsync(LocalCluster cluster, Progress progress, CancellationToken cancellationToken)
     {
         ClusterOwner.RequireFree(cluster.Paths);
-        var missing = DebianPackages.Missing(cluster.Spec);
+        var missing = DebianPackages.Missing(cluster.Plan);
         MachineProblem.Report(await BasicProblemsAsync(cluster, missing, cancellationToken).ConfigureAwait(false), progress);
         if (Apt.IsPresent) await Apt.InstallAsync(missing, progress, cancellationToken).ConfigureAwait(false);
         var skew = KubectlSkew.FindAsync(Programs.Find("kubectl"), cancellationToken);
@@ -57,7 +57,7 @@ internal static class Preflight
         .. Environment.IsPrivilegedProcess ? KernelChecks.OfMachine.Privileges() : [],
         .. KernelChecks.OfMachine.Cgroups(),
         .. Apt.IsPresent ? [] : DebianPackages.Problems(missing),
-        .. await FolderChecks.FindAsync(cluster.Spec, cluster.Paths, cancellationToken).ConfigureAwait(false),
+        .. await FolderChecks.FindAsync(cluster.Plan, cluster.Paths, cancellationToken).ConfigureAwait(false),
         .. await cluster.Nodes.CheckNetworkAsync(cancellationToken).ConfigureAwait(false),
         .. await RuntimeChecks.FindAsync(cluster, cancellationToken).ConfigureAwait(false),
         .. NetworkChecks.Ports(cluster),

@@ -24,7 +24,7 @@ public static class MemberChecks
         List<MachineProblem> problems = [];
         if (!MachineIdentity.HasAddress(machine.Address))
             problems.Add(new(true, $"this machine does not have the address {machine.Address}", "The other machines look for it there.",
-                ClusterSpec.Load(cluster.Paths)?.NodeIp(1) != machine.Address ? "name one of its addresses with --address"
+                ClusterSpec.Load(cluster.Paths)?.Machine?.Address != machine.Address ? "name one of its addresses with --address"
                     : AddressFix(machine, isAlone)));
         else if (isAlone && machine.ApiAddress is { } api
             && MachineNetwork.EthernetSubnet(machine.Address)?.Contains(IPAddress.Parse(api)) != true)
@@ -33,7 +33,7 @@ public static class MemberChecks
         // The routes of a member include those of its own pod network.
         if (!isNew) return problems;
         MachineNetwork.CheckPool(machine.LoadBalancerPool);
-        var overlaps = NetworkChecks.Overlaps(cluster.Spec, await NetworksInUse.RoutedAsync(cancellationToken).ConfigureAwait(false),
+        var overlaps = NetworkChecks.Overlaps(cluster.Plan, await NetworksInUse.RoutedAsync(cancellationToken).ConfigureAwait(false),
             isNew);
         problems.AddRange(overlaps.Select(p => cluster.IsJoin ? p with { Fix = "remove the other network, and repeat `mk join`" } : p));
         if ((machine.ResolvConf ?? FindResolvConf()) is null && !NameServers.Read().Addresses.Any(NameServers.IsReachableFromPods))

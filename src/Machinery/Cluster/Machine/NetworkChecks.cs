@@ -36,18 +36,18 @@ internal static class NetworkChecks
     {
         var isRunning = cluster.Processes.Any(p => p.IsRunning);
         var absent = cluster.Processes.Where(p => p.Spec.NetworkNamespace is null && (!isRunning || p.ReadRecord() is null));
-        return Ports(cluster.Spec, absent.Select(p => p.Spec), IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners(),
-            cluster.IsJoin);
+        return Ports(cluster.Plan, absent.Select(p => p.Spec), IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners(),
+            cluster.IsJoin ? "repeat `mk join` with" : cluster.Kind.SettingsCommand);
     }
 
     /// <param name="processes">Those that have not been started, so that their ports must be free.</param>
+    /// <param name="command">The words before the flag that chooses another port for the console.</param>
     internal static IEnumerable<MachineProblem> Ports(ClusterPlan plan, IEnumerable<ProcessSpec> processes, IPEndPoint[] listeners,
-        bool isJoin = false) =>
+        string command) =>
         from process in processes
         from own in Endpoints(plan, process).Where(own => listeners.Any(l => Blocks(l, own))).DistinctBy(own => own.Port)
         select process.Kind == ProcessKind.Console
-            ? new MachineProblem(false, $"port {own.Port} is in use", "The console cannot start.",
-                isJoin ? "repeat `mk join` with --console-port PORT" : $"{plan.Spec.Kind.SettingsCommand} --console-port PORT")
+            ? new MachineProblem(false, $"port {own.Port} is in use", "The console cannot start.", $"{command} --console-port PORT")
             : new MachineProblem(true, $"port {own.Port} is in use", $"{process.Name} needs it.",
                 $"stop the program that listens there; `ss -ltnp sport = :{own.Port}` names it");
 

@@ -27,7 +27,7 @@ public static class AddressPools
         while (first <= last)
         {
             var bits = Math.Min(BitOperations.TrailingZeroCount(first), BitOperations.Log2(last - first + 1));
-            networks.Add($"{ClusterRanges.Address("0.0.0.0/0", first)}/{32 - bits}");
+            networks.Add($"{ClusterNetwork.Address("0.0.0.0/0", first)}/{32 - bits}");
             first += 1u << bits;
         }
 
@@ -60,7 +60,7 @@ public static class AddressPools
             return [network];
 
         var length = network.PrefixLength + 1;
-        var middle = IPAddress.Parse(ClusterRanges.Address(network.ToString(), 1u << (32 - length)));
+        var middle = IPAddress.Parse(ClusterNetwork.Address(network.ToString(), 1u << (32 - length)));
         return Except(new IPNetwork(network.BaseAddress, length), holes).Concat(Except(new IPNetwork(middle, length), holes));
     }
 

@@ -136,7 +136,10 @@ internal static class BridgeScripts
 
     /// <summary>Includes the nodes that can be added later.</summary>
     private static IReadOnlyList<int> AllNodes(ClusterPlan plan) =>
-        (spec with { Nodes = ClusterSpec.MaxNodes, ApiServers = ClusterSpec.MaxReplicas }).NodeNumbers;
+    [
+        .. Enumerable.Range(1, plan.Spec.HasStaticPods ? ClusterSpec.MaxReplicas : 0).Select(ClusterNetwork.ControlPlaneNode),
+        .. Enumerable.Range(1, ClusterSpec.MaxNodes),
+    ];
 
     /// <summary>Permanent entries do not count against <c>gc_thresh3</c>.</summary>
     private static IEnumerable<string> Neighbors(ClusterPlan plan, string device)

@@ -15,7 +15,7 @@ public static class PackageChanges
     /// </param>
     public static IReadOnlyList<MachineProblem> Find(LocalCluster cluster, bool includesUpgrades) =>
     [
-        .. Removed(DebianPackages.Missing(cluster.Spec), Apt.IsPresent,
+        .. Removed(DebianPackages.Missing(cluster.Plan), Apt.IsPresent,
             [.. cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Containerd).Select(p => p.Name)]),
         .. MachineIptables.FindSwitch(),
         .. includesUpgrades ? Upgraded(cluster) : [],

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 
@@ -67,14 +66,6 @@ internal static class ClusterRanges
     }
 
     public static bool Overlap(IPNetwork one, IPNetwork other) => one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
-
-    /// <summary>The n-th address of a network.</summary>
-    public static string Address(string cidr, uint n)
-    {
-        var bytes = IPNetwork.Parse(cidr).BaseAddress.GetAddressBytes();
-        BinaryPrimitives.WriteUInt32BigEndian(bytes, BinaryPrimitives.ReadUInt32BigEndian(bytes) + n);
-        return new IPAddress(bytes).ToString();
-    }
 
     /// <exception cref="ClusterException">It is not an IPv4 address in the usual form that other machines could reach.</exception>
     public static IPAddress ParseHost(string flag, string text) =>

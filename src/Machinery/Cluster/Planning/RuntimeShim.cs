@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Protections;
 
 namespace MiniKube.Machinery.Cluster.Planning;
 
@@ -15,7 +15,7 @@ public sealed partial record RuntimeShim(string Name, string Version, string Fil
             .SelectMany(folder => Directory.EnumerateFiles(folder, "containerd-shim-*", new EnumerationOptions()).OrderDescending())
             .Select(file => Pattern().Match(file)).Where(match => match.Success)
             .Select(match => new RuntimeShim(match.Groups[1].Value, match.Groups[2].Value, match.Value))
-            .Where(shim => shim.Name is not (GuardedRuntimes.Crun or GuardedRuntimes.Runc))
+            .Where(shim => shim.Name is not (RuntimeNames.Crun or RuntimeNames.Runc))
             .DistinctBy(shim => shim.Name).OrderBy(shim => shim.Name, StringComparer.Ordinal),
     ];
 

@@ -1,5 +1,4 @@
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Cluster.Observation;
 
 namespace MiniKube.Machinery.Cluster.Status;
 

@@ -8,9 +8,6 @@ namespace MiniKube.Machinery.Formats.Yaml;
 /// <summary>Which JSON value a YAML scalar is: quoted ones are strings, plain ones are what they look like.</summary>
 public static class YamlScalars
 {
-    public static void Write(Utf8JsonWriter writer, Scalar scalar) =>
-        WriteValue(writer, Resolve(scalar.Value, scalar.Tag.IsEmpty ? null : scalar.Tag.Value, scalar.Style == ScalarStyle.Plain));
-
     /// <summary>Whether a string must be quoted to stay one.</summary>
     public static bool LooksTyped(string text) => text == "<<" || ResolvePlain(text) is not string;
 

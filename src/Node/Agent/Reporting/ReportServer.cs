@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Hosting.Tls;
@@ -79,7 +80,7 @@ internal sealed class ReportServer : IDisposable
         {
             socket.NoDelay = true;
             await using var tls = new SslStream(new NetworkStream(socket));
-            var cluster = LocalCluster.Open(_paths, _time);
+            var cluster = new KindTable(MachineKind.Definition).Open(_paths, _time);
             var channel = new AgentChannel(tls);
             var groups = await AuthenticateAsync(tls, cluster.Plan.NodeName(1), cancellationToken);
             var isAdministrator = groups.Any(Administrators.Contains);

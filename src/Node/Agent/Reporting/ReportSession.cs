@@ -64,7 +64,8 @@ internal sealed class ReportSession(AgentChannel channel, LocalCluster cluster, 
                 return new AgentReply(Greeting: new(cluster.Spec.Machine!.Name, cluster.Spec.Machine.Version, time.GetUtcNow()));
             case AgentRequest.Status:
                 var sample = TimeSpan.FromSeconds(Math.Clamp(request.SampleSeconds, 0, MaxSampleSeconds));
-                return new AgentReply(Processes: [.. (await cluster.Monitor.ReadStatusAsync(sample, cancellationToken)).Select(ProcessReport.Of)])
+                return new AgentReply(Processes: [.. (await cluster.Monitor.ReadStatusAsync(sample, cancellationToken))
+                    .Select(ProcessReport.Of)])
                 {
                     IsJoining = MachineFolder.IsJoining(cluster.Paths),
                     Volumes = isAdministrator ? new VolumeFolders(cluster.Paths.Volumes).Read(cluster.Spec.Machine!.Name) : null,

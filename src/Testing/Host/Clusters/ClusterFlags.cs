@@ -5,7 +5,9 @@ using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Store;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Kinds.Local;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Planning;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Testing.Host.Simulation;
@@ -20,7 +22,8 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
     /// <summary>There is no other member to try, so a call waits even if a busy machine delays the store.</summary>
     private static readonly TimeSpan StorePatience = TimeSpan.FromMinutes(1);
 
-    private static readonly ClusterSpec Spec = new() { Stores = 1, ApiServers = 1, Schedulers = 1, ControllerManagers = 1 };
+    private static readonly ClusterPlan Plan =
+        LocalKind.Definition.PlanOf(new ClusterSpec { Stores = 1, ApiServers = 1, Schedulers = 1, ControllerManagers = 1 });
 
     /// <summary>The host needs these as they are.</summary>
     private static readonly string[] Reserved =
@@ -36,7 +39,7 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
     public StoreOptions Store()
     {
         var member = new StoreMember("store-1", paths.Store(1), StoreUrl, $"https://127.0.0.1:{ports.StorePeer}");
-        var options = Bind<StoreOptions>(StoreProcess.Of(1, Spec, paths), member.Flags(StoreMember.InitialCluster([member])), []);
+        var options = Bind<StoreOptions>(StoreProcess.Of(1, Plan, paths), member.Flags(StoreMember.InitialCluster([member])), []);
         return options with
         {
             ListenMetricsUrls = [],
@@ -47,17 +50,17 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
         };
     }
 
-    public ApiServerOptions ApiServer() => ForTests(Bind<ApiServerOptions>(ApiServerProcess.Of(1, Spec, paths),
+    public ApiServerOptions ApiServer() => ForTests(Bind<ApiServerOptions>(ApiServerProcess.Of(1, Plan, paths),
         [
             "--bind-address=127.0.0.1", $"--secure-port={ports.Api}", $"--etcd-servers={StoreUrl}", Tenancy,
             .. SimulationFlags.OfApiServer(settings.Nodes, settings.QuickEviction),
         ],
         settings.ApiServerFlags));
 
-    public SchedulerOptions Scheduler() => Bind<SchedulerOptions>(SchedulerProcess.Of(1, Spec, paths),
+    public SchedulerOptions Scheduler() => Bind<SchedulerOptions>(SchedulerProcess.Of(1, Plan, paths),
         ["--leader-elect=false", "--secure-port=0", Tenancy], settings.SchedulerFlags);
 
-    public ControllerManagerOptions ControllerManager() => Bind<ControllerManagerOptions>(ControllerManagerProcess.Of(1, Spec, paths),
+    public ControllerManagerOptions ControllerManager() => Bind<ControllerManagerOptions>(ControllerManagerProcess.Of(1, Plan, paths),
         [
             "--leader-elect=false", "--secure-port=0", Tenancy,
             .. SimulationFlags.OfControllerManager(settings.Nodes, settings.QuickEviction),

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Kinds.Local;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Planning;
@@ -34,7 +35,7 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNode
 
     private static readonly string[] ClientRate = ["--kube-api-qps=5000", "--kube-api-burst=5000"];
 
-    private readonly ClusterSpec _spec = new() { Stores = Stores, PodCidr = "10.128.0.0/9" };
+    private readonly ClusterPlan _plan = LocalKind.Definition.PlanOf(new ClusterSpec { Stores = Stores, PodCidr = "10.128.0.0/9" });
     private readonly int[] _ports = ports ?? LoopbackPorts.Free(PortCount);
 
     public int[] Ports => [.. _ports];
@@ -53,23 +54,23 @@ internal sealed class ScaleLayout(Side side, ClusterPaths paths, int clusterNode
     /// <param name="n">From 1.</param>
     public string StoreMetrics(int n) => $"http://127.0.0.1:{_ports[(3 * n) + 2]}";
 
-    public Launch Store(int n) => From(StoreProcess.Of(n, _spec, paths), $"store {n}", side.Store,
+    public Launch Store(int n) => From(StoreProcess.Of(n, _plan, paths), $"store {n}", side.Store,
     [
         .. Member(n).Flags(StoreMember.InitialCluster(Members())), $"--listen-metrics-urls={StoreMetrics(n)}",
         "--quota-backend-bytes=8589934592",
     ]);
 
     /// <summary>kube-apiserver refuses to advertise a loopback address, so it gets one that is reserved for examples.</summary>
-    public Launch ApiServer() => From(ApiServerProcess.Of(1, _spec, paths), ProcessUsage.ApiServer, side.ApiServer,
+    public Launch ApiServer() => From(ApiServerProcess.Of(1, _plan, paths), ProcessUsage.ApiServer, side.ApiServer,
     [
         "--bind-address=127.0.0.1", "--advertise-address=192.0.2.1", $"--secure-port={ApiPort}",
         $"--etcd-servers={string.Join(',', Members().Select(member => member.ClientUrl))}", "--enable-admission-plugins=NodeRestriction",
     ]);
 
     public Launch Scheduler() =>
-        From(SchedulerProcess.Of(1, _spec, paths), ProcessUsage.Scheduler, side.Scheduler, [$"--secure-port={_ports[1]}", .. ClientRate]);
+        From(SchedulerProcess.Of(1, _plan, paths), ProcessUsage.Scheduler, side.Scheduler, [$"--secure-port={_ports[1]}", .. ClientRate]);
 
-    public Launch ControllerManager() => From(ControllerManagerProcess.Of(1, _spec, paths), ProcessUsage.ControllerManager,
+    public Launch ControllerManager() => From(ControllerManagerProcess.Of(1, _plan, paths), ProcessUsage.ControllerManager,
         side.ControllerManager, [$"--secure-port={_ports[2]}", "--use-service-account-credentials=true", .. ClientRate]);
 
     /// <summary>The simulator stands for other machines, so it saves CPU time rather than memory, and does not stop for long.</summary>

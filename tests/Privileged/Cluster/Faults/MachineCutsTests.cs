@@ -97,6 +97,6 @@ public sealed class MachineCutsTests : IDisposable
         }
     }
 
-    private LocalCluster Open(string name) => new(
+    private LocalCluster Open(string name) => TestKinds.Cluster(
         new ClusterSpec().On(new MachineSpec { Name = name, Address = "192.168.1.1", IsControlPlane = true }), _paths, TimeProvider.System);
 }

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cluster.Tests.Machine;
@@ -65,7 +66,7 @@ public sealed class NodeFoldersTests : IDisposable
         try
         {
             await File.WriteAllTextAsync($"{mount}/data", "");
-            paths.Delete();
+            StateFolder.Delete(paths);
             Assert.Equal(isKept, File.Exists($"{mount}/data"));
         }
         finally

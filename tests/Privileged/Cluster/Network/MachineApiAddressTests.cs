@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using MiniKube.Cluster.Tests.Joining;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -28,7 +29,7 @@ public sealed class MachineApiAddressTests
     public void An_unusable_address_is_refused(string address, string reason) => Assert.Contains(reason,
         Assert.Throws<ClusterException>(() =>
         {
-            With(address).Validate();
+            With(address).Plan.Validate();
             var taken = MachineNetwork.TakenAddresses(IPAddress.Parse("192.0.2.1"), 24);
             MachineApiAddress.RequireFree(address, IPNetwork.Parse("192.0.2.0/24"), taken);
         }).Message, StringComparison.Ordinal);
@@ -63,7 +64,7 @@ public sealed class MachineApiAddressTests
         Spec.Save(machine.Paths);
         foreach (var address in (string?[])[Address, "192.0.2.9", null])
         {
-            await MachineApiAddress.AdoptAsync(address, machine.Paths, TimeProvider.System, default);
+            await MachineApiAddress.AdoptAsync(address, MachineKind.Definition, machine.Paths, TimeProvider.System, default);
 
             using var certificate = X509Certificate2.CreateFromPem(machine.Read("apiserver.crt"));
             Assert.True(certificate.MatchesHostname(address ?? Spec.Machine!.Address));

@@ -74,7 +74,7 @@ public sealed class WayOutTests
         Assert.Equal("resolver -", await RunAsync($$"""
             way open
             on mk-node-1 sh -e <<'END'
-            {{NodeNameServers.Script(Spec, new NameServers("nameserver 127.0.0.53"))}}
+            {{NodeNameServers.Script(Spec.Plan, new NameServers("nameserver 127.0.0.53"))}}
             END
             python3 -c 'import socket; s = socket.create_server(("10.200.3.1", 10053)); print(flush=True); s.accept()[0].send(b"resolver")' |
               { read -r _; on mk-node-1 bash -c 'cat </dev/tcp/127.0.0.53/53'; echo; }
@@ -103,11 +103,11 @@ public sealed class WayOutTests
             connect wan 198.51.100; ip route add default via 198.51.100.1
             connect lan 192.0.2; ip -n lan route add default via 192.0.2.2
             {{BridgeScripts.Switch}}
-            {{BridgeScripts.Machine(Spec)}}
-            {{BridgeScripts.Node(Spec, 1)}}
+            {{BridgeScripts.Machine(Spec.Plan)}}
+            {{BridgeScripts.Node(Spec.Plan, 1)}}
             cd /
             {{script}}
-            """, [("SCRIPT", WayOut.Script), .. WayOut.Variables(Spec)]);
+            """, [("SCRIPT", WayOut.Script), .. WayOut.Variables(Spec.Plan)]);
         return string.Join(' ', result.Require().Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 }

@@ -152,7 +152,7 @@ public sealed partial class VolumeTypeSuite
                 break;
             case "the pod's folder": Assert.Throws<IOException>(() => FolderRemoval.Remove(Paths.Pod(pod.Uid))); break;
             case "the kubelet's folder": Assert.Throws<IOException>(() => FolderRemoval.Remove(Paths.Root)); break;
-            case "a wipe": state.Delete(); break;
+            case "a wipe": StateFolder.Delete(state); break;
             default: MachineFolder.Clear(state); break;
         }
 

@@ -128,7 +128,8 @@ internal sealed class Watch(
     {
         string? value = e.Type == Event.Types.EventType.Delete ? null : e.Kv.Value.ToStringUtf8();
         return new WatchedChange(
-            new MiniKube.Fakes.Histories.Timelines.Change(e.Kv.ModRevision, e.Kv.Key.ToStringUtf8(), value, e.Kv.Version, e.Kv.CreateRevision));
+            new MiniKube.Fakes.Histories.Timelines.Change(e.Kv.ModRevision, e.Kv.Key.ToStringUtf8(), value, e.Kv.Version,
+                e.Kv.CreateRevision));
     }
 
     private IEnumerable<ModelVersion> Expected(long from, long to)

@@ -41,12 +41,12 @@ public sealed class BodySenderTests : IHttpResponseBodyFeature, IHttpRequestLife
 
     public CancellationToken RequestAborted { get; set; }
 
-    public static TheoryData<Func<HttpContext, Task>> Answers =>
-    [
+    public static TheoryData<Func<HttpContext, Task>> Answers => new()
+    {
         http => new StaticDocument(new byte[Length], "application/json").WriteAsync(http),
         http => BodyWriter.WriteAsync(http, 200, new ResponseFormat(false, ObjectForm.Full, false),
             new byte[Length - "\n".Length]).AsTask(),
-    ];
+    };
 
     private static StoredObject Large { get; } =
         new()

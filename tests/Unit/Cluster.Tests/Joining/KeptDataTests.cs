@@ -73,7 +73,7 @@ public sealed class KeptDataTests : IDisposable
 
         MachineFolder.Clear(linked);
         Assert.True(File.Exists($"{linked.Volumes}/m1/pvc-1/diary"));
-        linked.Delete();
+        StateFolder.Delete(linked);
         Assert.Empty(Directory.GetFileSystemEntries(linked.Root));
     }
 

@@ -10,7 +10,7 @@ public sealed class MachineFolderFixture : IDisposable
     public MachineFolderFixture()
     {
         Paths.CreateFolders();
-        new ClusterPki(Paths, TimeProvider.System).Ensure(PkiPlan.Local(Spec));
+        new ClusterPki(Paths, TimeProvider.System).Ensure(Spec.Plan.Certificates);
     }
 
     public static ClusterSpec Spec { get; } =

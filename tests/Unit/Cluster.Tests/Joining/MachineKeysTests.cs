@@ -38,7 +38,8 @@ public sealed class MachineKeysTests : IDisposable
     [InlineData(400, true)]
     public async Task Certificates_are_renewed_in_the_last_third_of_their_life_and_after_it(int days, bool isRenewed)
     {
-        var certificates = new MachineCertificates(MachineFolderFixture.Spec, _machine.Paths, new LaterTime(TimeSpan.FromDays(days)));
+        var certificates =
+            new MachineCertificates(TestKinds.Cluster(MachineFolderFixture.Spec, _machine.Paths, new LaterTime(TimeSpan.FromDays(days))));
         var (authority, kubelet) = (_machine.Read("ca.crt"), _machine.Read("kubelet-m1.crt"));
 
         Assert.Equal(isRenewed, await certificates.EnsureAsync(CancellationToken.None) > 0);
@@ -51,7 +52,8 @@ public sealed class MachineKeysTests : IDisposable
     [InlineData(4000)]
     public async Task A_clock_outside_the_life_of_the_authority_replaces_no_certificate(int days)
     {
-        var certificates = new MachineCertificates(MachineFolderFixture.Spec, _machine.Paths, new LaterTime(TimeSpan.FromDays(days)));
+        var certificates =
+            new MachineCertificates(TestKinds.Cluster(MachineFolderFixture.Spec, _machine.Paths, new LaterTime(TimeSpan.FromDays(days))));
         var before = _machine.Read("etcd/server.crt");
 
         var refusal = await Assert.ThrowsAsync<ClusterException>(() => certificates.EnsureAsync(CancellationToken.None));
@@ -62,7 +64,7 @@ public sealed class MachineKeysTests : IDisposable
     [Fact]
     public async Task Each_emptied_file_is_written_again_and_the_cluster_keeps_its_keys()
     {
-        var certificates = new MachineCertificates(MachineFolderFixture.Spec, _machine.Paths, TimeProvider.System);
+        var certificates = new MachineCertificates(TestKinds.Cluster(MachineFolderFixture.Spec, _machine.Paths, TimeProvider.System));
         await certificates.EnsureAsync(CancellationToken.None);
         string[] shared = ["ca.crt", "ca.key", "etcd/ca.key", "sa.key", "sa.pub", "encryption.yaml"];
         var before = Array.ConvertAll(shared, _machine.Read);
@@ -95,7 +97,7 @@ public sealed class MachineKeysTests : IDisposable
         File.Delete(_machine.Paths.PkiFile(file));
         if (newer is not null) File.Copy(_machine.Paths.PkiFile(newer), _machine.Paths.PkiFile(file));
 
-        new ClusterPki(_machine.Paths, TimeProvider.System).Ensure(PkiPlan.Local(MachineFolderFixture.Spec));
+        new ClusterPki(_machine.Paths, TimeProvider.System).Ensure(MachineFolderFixture.Spec.Plan.Certificates);
 
         using var server = X509Certificate2.CreateFromPem(_machine.Read("apiserver.crt"), _machine.Read("apiserver.key"));
         Assert.Equal((true, tokens), (server.HasPrivateKey, _machine.Read("sa.pub")));
@@ -104,7 +106,7 @@ public sealed class MachineKeysTests : IDisposable
     [Fact]
     public async Task Further_names_get_into_the_certificate_and_the_spec()
     {
-        await new MachineCertificates(MachineFolderFixture.Spec, _machine.Paths, TimeProvider.System)
+        await new MachineCertificates(TestKinds.Cluster(MachineFolderFixture.Spec, _machine.Paths, TimeProvider.System))
             .AddNamesAsync(["api.example", "198.51.100.7"], CancellationToken.None);
 
         using var server = X509Certificate2.CreateFromPem(_machine.Read("apiserver.crt"));

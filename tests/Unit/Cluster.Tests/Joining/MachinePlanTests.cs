@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Addons;
 using MiniKube.Machinery.Cluster.Joining;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
@@ -53,7 +54,7 @@ public sealed class MachinePlanTests
     {
         var spec = new ClusterSpec().On(new MachineSpec { Name = name, Address = address, PodNetwork = podNetwork });
 
-        Assert.Contains(flag, Assert.Throws<ClusterException>(spec.Validate).Message, StringComparison.Ordinal);
+        Assert.Contains(flag, Assert.Throws<ClusterException>(spec.Plan.Validate).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -124,5 +125,5 @@ public sealed class MachinePlanTests
     }
 
     private static List<Machinery.Cluster.Processes.ProcessSpec> Processes(MachineSpec machine) =>
-        [.. new LocalCluster(new ClusterSpec().On(machine), Paths, TimeProvider.System).Processes.Select(p => p.Spec)];
+        [.. TestKinds.Cluster(new ClusterSpec().On(machine), Paths, TimeProvider.System).Processes.Select(p => p.Spec)];
 }

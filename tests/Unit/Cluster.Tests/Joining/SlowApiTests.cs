@@ -24,7 +24,7 @@ public sealed class SlowApiTests : IDisposable
 
     public static TheoryData<int> Failures => [503, 504, BrokenConnection];
 
-    private LocalCluster Cluster => new(MachineFolderFixture.Spec, _machine.Paths, TimeProvider.System);
+    private LocalCluster Cluster => TestKinds.Cluster(MachineFolderFixture.Spec, _machine.Paths, TimeProvider.System);
 
     public void Dispose() => _machine.Dispose();
 

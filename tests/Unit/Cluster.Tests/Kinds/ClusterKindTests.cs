@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Planning;
 
@@ -20,10 +21,10 @@ public sealed class ClusterKindTests
     };
 
     [Fact]
-    public void The_kind_follows_from_the_saved_settings_and_is_not_saved() => Assert.All(ClusterKinds.All, kind =>
+    public void The_kind_follows_from_the_saved_settings_and_is_not_saved() => Assert.All(TestKinds.Table.All, kind =>
     {
         var json = JsonSerializer.SerializeToElement(Specs[kind.Name], ClusterJson.Default.ClusterSpec);
-        Assert.Same(kind, json.Deserialize(ClusterJson.Default.ClusterSpec)!.Kind);
+        Assert.Same(kind, TestKinds.Table.Of(json.Deserialize(ClusterJson.Default.ClusterSpec)!));
         Assert.DoesNotContain(json.EnumerateObject(), member => member.Name is "kind" or "isWorker" or "plan" or "topology");
     });
 
@@ -35,8 +36,9 @@ public sealed class ClusterKindTests
     [InlineData("simulated", "node-1 10.89.0.11 https://127.0.0.1:7002 https://127.0.0.1:7001")]
     public void Each_kind_has_its_addresses(string kind, string expected)
     {
-        var (spec, node) = (Specs[kind], Specs[kind].NodeNumbers[0]);
-        Assert.Equal(expected, $"{spec.NodeName(node)} {spec.NodeIp(node)} {spec.Addresses.Store(1)} {PkiPlan.Local(spec).ServerUrl}");
+        var (spec, node) = (Specs[kind], Specs[kind].Plan.NodeNumbers[0]);
+        Assert.Equal(expected,
+            $"{spec.Plan.NodeName(node)} {spec.Plan.NodeIp(node)} {spec.Plan.Addresses.Store(1)} {spec.Plan.Certificates.ServerUrl}");
     }
 
     [Theory]
@@ -69,7 +71,7 @@ public sealed class ClusterKindTests
     [InlineData("machine", null)]
     [InlineData("simulated", null)]
     public void Cuts_know_the_device_of_the_control_plane(string kind, string? device) =>
-        Assert.Equal(device, Specs[kind].Kind.FaultsOf(Open(kind)).DeviceOf(""));
+        Assert.Equal(device, Open(kind).Kind.FaultsOf(Open(kind)).DeviceOf(""));
 
     [Fact]
     public void Only_a_machine_outside_the_control_plane_is_a_worker() =>
@@ -77,7 +79,7 @@ public sealed class ClusterKindTests
 
     [Fact]
     public void Static_pods_in_containers_are_refused() => Assert.Contains("not available in containers",
-        Assert.Throws<ClusterException>((Specs["compose"] with { Layout = "kubeadm" }).Validate).Message, StringComparison.Ordinal);
+        Assert.Throws<ClusterException>((Specs["compose"] with { Layout = "kubeadm" }).Plan.Validate).Message, StringComparison.Ordinal);
 
     [Fact]
     public async Task Only_a_container_may_fail_to_be_configured()
@@ -91,5 +93,5 @@ public sealed class ClusterKindTests
             Open(kind).Nodes.ConfigureAsync(1, _ => throw new IOException("full"), new Progress(output, TimeProvider.System));
     }
 
-    private static LocalCluster Open(string kind) => new(Specs[kind], new ClusterPaths("/nonexistent"), TimeProvider.System);
+    private static LocalCluster Open(string kind) => TestKinds.Cluster(Specs[kind], new ClusterPaths("/nonexistent"), TimeProvider.System);
 }

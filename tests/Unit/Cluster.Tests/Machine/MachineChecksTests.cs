@@ -1,7 +1,9 @@
 using System.Net;
+using System.Net.Sockets;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Machine;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Packages;
 using MiniKube.Machinery.Cluster.Planning;
@@ -24,7 +26,7 @@ public sealed class MachineChecksTests
     [InlineData("10.96.0.0/12", true, "! the network of Services, 10.96.0.0/16, overlaps 10.96.0.0/12 of it")]
     [InlineData("10.88.0.0/16", true, "")]
     public void An_overlap_is_fatal_if_it_hides_the_network(string used, bool isNew, string expected) =>
-        Assert.Equal(expected, Text(NetworkChecks.Overlaps(Spec, [new UsedNetwork(IPNetwork.Parse(used), "it")], isNew)));
+        Assert.Equal(expected, Text(NetworkChecks.Overlaps(Spec.Plan, [new UsedNetwork(IPNetwork.Parse(used), "it")], isNew)));
 
     [Theory]
     [InlineData("127.0.0.1:2379", "✗ port 2379 is in use")]
@@ -34,7 +36,7 @@ public sealed class MachineChecksTests
     [InlineData("0.0.0.0:8080", "! port 8080 is in use")]
     [InlineData("192.0.2.1:2379", "")]
     public void A_port_in_use_is_named(string listener, string expected) => Assert.Equal(expected,
-        Text(NetworkChecks.Ports(Spec, ClusterLayout.Plan(Spec, Paths).Where(p => p.Node == 0), [IPEndPoint.Parse(listener)])));
+        Text(NetworkChecks.Ports(Spec.Plan, Spec.Plan.Processes(Paths).Where(p => p.Node == 0), [IPEndPoint.Parse(listener)], "mk up")));
 
     [Theory]
     [InlineData("up", "mk up --console-port PORT")]
@@ -43,13 +45,17 @@ public sealed class MachineChecksTests
     public void The_advice_for_the_port_of_the_console_names_the_typed_command(string command, string fix)
     {
         var spec = command == "up" ? Spec : Joining.MachineFolderFixture.Spec;
-        var problems = NetworkChecks.Ports(spec, ClusterLayout.Plan(spec, Paths), [new(IPAddress.Any, 8080)], command == "join");
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        spec = spec with { ConsolePort = ((IPEndPoint)listener.LocalEndpoint).Port };
+        var cluster = new LocalCluster(TestKinds.Table.Of(spec), spec, Paths, TimeProvider.System) { IsJoin = command == "join" };
+        var problems = NetworkChecks.Ports(cluster).Where(problem => !problem.IsFatal);
         Assert.Equal(fix, Assert.Single(problems).Fix);
     }
 
     [Fact]
     public void The_advice_for_an_overlap_keeps_the_data() => Assert.DoesNotContain("--wipe",
-        Assert.Single(NetworkChecks.Overlaps(Spec, [new(IPNetwork.Parse(Spec.PodCidr), "it")], isNew: false)).Fix,
+        Assert.Single(NetworkChecks.Overlaps(Spec.Plan, [new(IPNetwork.Parse(Spec.PodCidr), "it")], isNew: false)).Fix,
         StringComparison.Ordinal);
 
     [Theory]
@@ -59,11 +65,11 @@ public sealed class MachineChecksTests
     [InlineData("ext4 rw,noexec", Plenty, "✗ /state is mounted with the option noexec")]
     [InlineData("xfs rw", 300 << 20, "! the disk of /state has only 300 MiB free")]
     public void The_state_folder_must_hold_containers(string mount, long free, string expected) =>
-        Assert.Equal(expected, Text(FolderChecks.Of(Spec, Paths, mount, free)));
+        Assert.Equal(expected, Text(FolderChecks.Of(Spec.Plan, Paths, mount, free)));
 
     [Fact]
     public void The_state_folder_must_leave_room_for_the_names_of_sockets() =>
-        Assert.EndsWith("is 12 bytes too long", Text(FolderChecks.Of(Spec, new("/" + new string('x', 80)), "ext4 rw", Plenty)),
+        Assert.EndsWith("is 12 bytes too long", Text(FolderChecks.Of(Spec.Plan, new("/" + new string('x', 80)), "ext4 rw", Plenty)),
             StringComparison.Ordinal);
 
     [Theory]
@@ -103,7 +109,7 @@ public sealed class MachineChecksTests
     public void Another_distribution_needs_only_the_programs(string plugins)
     {
         bool Exists(string file) => Path.GetDirectoryName(file) is var folder && (folder == "/opt/bin" || folder == plugins);
-        Assert.Empty(DebianPackages.Missing(Spec, "/opt/bin", Exists));
+        Assert.Empty(DebianPackages.Missing(Spec.Plan, "/opt/bin", Exists));
         Assert.Equal(plugins, DebianPackages.CniFolder(Exists));
     }
 
@@ -112,7 +118,7 @@ public sealed class MachineChecksTests
     {
         string[] absent = ["crun", "portmap", "ptp", "kubectl", "dnsmasq"];
         var missing =
-            DebianPackages.Missing(Spec with { HasResolver = true }, "/usr/bin", file => !absent.Contains(Path.GetFileName(file)));
+            DebianPackages.Missing((Spec with { HasResolver = true }).Plan, "/usr/bin", file => !absent.Contains(Path.GetFileName(file)));
         Assert.Equal("✗ programs are missing: crun, the CNI plugins (in /usr/lib/cni or /usr/libexec/cni or /opt/cni/bin), dnsmasq; "
             + "! programs are missing: kubectl", Text(DebianPackages.Problems(missing)));
     }

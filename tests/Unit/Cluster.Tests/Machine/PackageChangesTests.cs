@@ -15,7 +15,7 @@ public sealed class PackageChangesTests : IDisposable
     [Fact]
     public void A_removed_program_is_named_also_where_apt_can_install_it()
     {
-        var missing = DebianPackages.Missing(new(), "", file => Path.GetFileName(file) is not ("haproxy" or "kubectl"));
+        var missing = DebianPackages.Missing(new ClusterSpec().Plan, "", file => Path.GetFileName(file) is not ("haproxy" or "kubectl"));
         var problem = Assert.Single(PackageChanges.Removed(missing, hasApt: true, []));
         Assert.Equal((true, "programs are missing: haproxy", "sudo mk up"), (problem.IsFatal, problem.Title, problem.Fix));
     }
@@ -45,7 +45,8 @@ public sealed class PackageChangesTests : IDisposable
     public void The_parser_is_wanted_where_the_kernel_has_AppArmor(string? enabled, int count)
     {
         var kernel = new KernelChecks(file => file == "/sys/module/apparmor/parameters/enabled" ? enabled : null);
-        var missing = DebianPackages.Missing(new(), "", file => Path.GetFileName(file) != "apparmor_parser", kernel.HasAppArmor);
+        var missing =
+            DebianPackages.Missing(new ClusterSpec().Plan, "", file => Path.GetFileName(file) != "apparmor_parser", kernel.HasAppArmor);
         Assert.Equal(count, missing.Count(p => p is { Package: "apparmor", IsRequired: false }));
         Assert.Equal(count, PackageChanges.Removed(missing, hasApt: true, ["containerd-m1"])
             .Count(p => !p.IsFatal && p.Fix.Contains("mk stop containerd-m1", StringComparison.Ordinal)));
@@ -81,7 +82,7 @@ public sealed class PackageChangesTests : IDisposable
     public void The_kubelet_gets_the_recorded_name_and_resolver_file(string? saved, string used)
     {
         var spec = new ClusterSpec().On(new MachineSpec { Name = "m1", Address = "192.0.2.1", ResolvConf = saved });
-        var kubelet = ClusterLayout.Plan(spec, new ClusterPaths("/state")).Single(p => p.Kind == ProcessKind.Kubelet);
+        var kubelet = spec.Plan.Processes(new ClusterPaths("/state")).Single(p => p.Kind == ProcessKind.Kubelet);
         Assert.Contains($"--resolv-conf={used}", kubelet.Arguments);
         Assert.Contains("--hostname-override=m1", kubelet.Arguments);
     }

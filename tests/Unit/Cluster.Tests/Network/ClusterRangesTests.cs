@@ -1,5 +1,6 @@
 using System.Net;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Planning;
@@ -20,15 +21,15 @@ public sealed class ClusterRangesTests
     [InlineData("10.0.0.0/8 172.16.0.0/12 192.168.0.0/16", "198.18.189.0/24 198.19.0.0/17 198.19.128.0/17")]
     public void A_new_cluster_avoids_the_networks_in_use(string used, string chosen)
     {
-        var spec = ClusterRanges.Choose(new ClusterSpec(), [], used.Split(' ').Select(IPNetwork.Parse));
-        spec.Validate();
+        var spec = ClusterRanges.Choose(new ClusterSpec().Plan, [], used.Split(' ').Select(IPNetwork.Parse));
+        spec.Plan.Validate();
         Assert.Equal(chosen, $"{spec.NodeCidr} {spec.PodCidr} {spec.ServiceCidr}");
     }
 
     [Fact]
     public void The_other_networks_make_room_for_a_given_one()
     {
-        var spec = ClusterRanges.Choose(new ClusterSpec { PodCidr = "10.64.0.0/10" }, ["--pod-cidr"], []);
+        var spec = ClusterRanges.Choose(new ClusterSpec { PodCidr = "10.64.0.0/10" }.Plan, ["--pod-cidr"], []);
         Assert.Equal("10.189.0.0/24 10.64.0.0/10 172.31.0.0/16", $"{spec.NodeCidr} {spec.PodCidr} {spec.ServiceCidr}");
     }
 
@@ -53,7 +54,8 @@ public sealed class ClusterRangesTests
     [InlineData(null, "10.96.0.0/12", null, "--pod-cidr 10.96.0.0/12 overlaps --service-cidr 10.96.0.0/16")]
     public void A_bad_network_is_refused_by_its_flag(string? nodes, string? pods, string? services, string message) =>
         Assert.StartsWith(message,
-        Assert.Throws<ClusterException>(new ClusterSpec { NodeCidr = nodes!, PodCidr = pods!, ServiceCidr = services! }.Validate).Message,
+        Assert.Throws<ClusterException>(new ClusterSpec { NodeCidr = nodes!, PodCidr = pods!, ServiceCidr = services! }.Plan.Validate)
+            .Message,
         StringComparison.Ordinal);
 
     [Theory]
@@ -63,9 +65,9 @@ public sealed class ClusterRangesTests
     {
         var spec =
             new ClusterSpec { NodeCidr = "172.20.9.0/24", PodCidr = "172.21.0.0/16", ServiceCidr = "172.22.0.32/27", Layout = layout };
-        var (processes, pki) = (ClusterLayout.Plan(spec, new ClusterPaths("/state")), PkiPlan.Local(spec));
-        var text = string.Join('\n', [.. processes.SelectMany(p => p.Arguments.Append(p.Address)), LoadBalancerProcess.Config(spec),
-            BridgeScripts.SourceFilter(spec, []), BridgeScripts.Node(spec, 1), pki.ServerUrl, .. pki.ApiServerNames]);
+        var (processes, pki) = (spec.Plan.Processes(new ClusterPaths("/state")), spec.Plan.Certificates);
+        var text = string.Join('\n', [.. processes.SelectMany(p => p.Arguments.Append(p.Address)), LoadBalancerProcess.Config(spec.Plan),
+            BridgeScripts.SourceFilter(spec.Plan, []), BridgeScripts.Node(spec.Plan, 1), pki.ServerUrl, .. pki.ApiServerNames]);
 
         Assert.DoesNotMatch(@"\b10\.(89|244|96)\.", text);
         Assert.Contains("--cluster-dns=172.22.0.42", text, StringComparison.Ordinal);

@@ -19,7 +19,7 @@ public sealed class DeletedNodeTests
             users: [{name: a, user: {}}]
             """);
         var spec = new ClusterSpec().On(new MachineSpec { Name = "m1", Address = "192.0.2.1", IsControlPlane = true });
-        var known = new KnownMachines(new LocalCluster(spec, paths, TimeProvider.System));
+        var known = new KnownMachines(TestKinds.Cluster(spec, paths, TimeProvider.System));
         const string Worker = """{"metadata": {"name": "m4"}, "status": {"addresses": [{"type": "InternalIP", "address": "192.0.2.4"}]}}""";
 
         Assert.Equal("", await VanishedAsync(Worker));
@@ -29,7 +29,7 @@ public sealed class DeletedNodeTests
         Assert.Equal("m4", await VanishedAsync(""));
 
         api.Handler = (http, _) => FakeApi.JsonAsync(http, """{"metadata": {"name": "locked-out-m4"}}""");
-        var reader = new SurveyReader(new LocalCluster(spec, paths, TimeProvider.System), TimeProvider.System);
+        var reader = new SurveyReader(TestKinds.Cluster(spec, paths, TimeProvider.System), TimeProvider.System);
         Assert.Null(await reader.FindRunningAsync(known.Vanished[0], TimeSpan.Zero, default));
         Assert.Empty(known.Vanished);
         Directory.Delete(paths.Root, recursive: true);

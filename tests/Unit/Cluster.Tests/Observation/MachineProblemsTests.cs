@@ -95,7 +95,7 @@ public sealed class MachineProblemsTests
     private static List<ProcessStatus> Own(int n)
     {
         var machine = new MachineSpec { Name = Known(n).Name, Address = Known(n).Address, IsControlPlane = Known(n).IsControlPlane };
-        return [.. ClusterLayout.Plan(new ClusterSpec().On(machine), new ClusterPaths("/state")).Select(p => new ProcessStatus
+        return [.. new ClusterSpec().On(machine).Plan.Processes(new ClusterPaths("/state")).Select(p => new ProcessStatus
         {
             Process = p,
             Machine = machine.Name,

@@ -9,7 +9,7 @@ namespace MiniKube.Cluster.Tests.Observation;
 internal static class ObservedProcesses
 {
     public static IReadOnlyList<ProcessStatus> Healthy { get; } =
-        [.. ClusterLayout.Plan(new ClusterSpec(), new ClusterPaths("/state")).Select((p, i) => new ProcessStatus
+        [.. new ClusterSpec().Plan.Processes(new ClusterPaths("/state")).Select((p, i) => new ProcessStatus
         {
             Process = p,
             Pid = 100 + i,

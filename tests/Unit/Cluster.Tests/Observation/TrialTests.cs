@@ -13,7 +13,8 @@ public sealed class TrialTests
     private static readonly ClusterSpec Spec =
         new ClusterSpec().On(new MachineSpec { Name = "m1", Address = "192.0.2.1", LoadBalancerPool = ["192.0.2.64/28"] });
 
-    private readonly TrialRunner _runner = new(new LocalCluster(Spec, new ClusterPaths("/none"), TimeProvider.System), TimeProvider.System);
+    private readonly TrialRunner _runner =
+        new(TestKinds.Cluster(Spec, new ClusterPaths("/none"), TimeProvider.System), TimeProvider.System);
 
     [Fact]
     public async Task A_port_answers_only_while_a_program_listens()

@@ -29,7 +29,7 @@ public sealed class ShutdownUnitsTests : IDisposable
         var spec = Component.All.Single(c => c.Name == "kubelet")
             .WithFlags(new ClusterSpec().On(new MachineSpec { Name = "m1", Address = "192.0.2.1" }), [$"--shutdown-grace-period={period}"]);
         Assert.Contains($"--shutdown-grace-period-critical-pods={share}",
-            ClusterLayout.Plan(spec, _systemd.Paths).SelectMany(p => p.Arguments));
+            spec.Plan.Processes(_systemd.Paths).SelectMany(p => p.Arguments));
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class ShutdownUnitsTests : IDisposable
     {
         var file = Path.Combine(_systemd.Paths.Root, "kubelet.yaml");
         await File.WriteAllTextAsync(file, "shutdownGracePeriod: 5m");
-        var yielding = KubeletProcess.YieldToFile(["config"], new ClusterSpec());
+        var yielding = KubeletProcess.YieldToFile(["config"], new ClusterSpec().Plan);
 
         await InstallAsync(["--shutdown-grace-period=40s", .. yielding, $"--config={file}"]);
 

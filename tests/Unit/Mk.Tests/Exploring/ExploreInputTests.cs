@@ -1,6 +1,7 @@
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Exploring;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Testing;
 using MiniKube.Testing.Objects;
 
@@ -36,7 +37,7 @@ public sealed class ExploreInputTests : IDisposable
 
         Assert.True(error is CommandException or CommandLineException, error.ToString());
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
-        var command = CommandLine.CommandOf(CommandTree.Build(TimeProvider.System), ["explore", .. line.Split(' ')]);
+        var command = CommandLine.CommandOf(CommandTree.Build(TimeProvider.System, MkKinds.Table), ["explore", .. line.Split(' ')]);
         Assert.Equal(2, Assert.IsType<CommandWithFailureCode>(command).FailureCode);
     }
 

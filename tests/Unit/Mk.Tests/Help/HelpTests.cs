@@ -1,12 +1,13 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 
 namespace MiniKube.Mk.Tests.Help;
 
 public sealed class HelpTests
 {
-    private readonly RootCommand _root = CommandTree.Build(TimeProvider.System);
+    private readonly RootCommand _root = CommandTree.Build(TimeProvider.System, MkKinds.Table);
 
     /// <summary>The overview lists only the commands that have a group.</summary>
     [Theory]

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
@@ -15,13 +16,15 @@ public sealed class AdmissionTests : IDisposable
     [Fact]
     public void Every_command_with_a_state_folder_declares_its_needs()
     {
-        var commands = CommandTree.Build(TimeProvider.System).Descendants().Where(c => c.Options.Any(o => o.Name == "--state")).ToList();
+        var commands = CommandTree.Build(TimeProvider.System, MkKinds.Table).Descendants()
+            .Where(c => c.Options.Any(o => o.Name == "--state")).ToList();
         Assert.Contains(commands, c => c.FullName() == "store members add");
         Assert.Empty(commands.Where(c => c.DeclaredNeeds() is null).Select(c => c.FullName()));
     }
 
     [Fact]
-    public void Hints_have_sudo_for_the_commands_that_always_need_root() => Assert.All(CommandTree.Build(TimeProvider.System).Descendants(),
+    public void Hints_have_sudo_for_the_commands_that_always_need_root() =>
+        Assert.All(CommandTree.Build(TimeProvider.System, MkKinds.Table).Descendants(),
         c => Assert.Equal(c.DeclaredRoot() is { IsUnconditional: true }, Installation.NeedsRoot(c.FullName())));
 
     [Theory]
@@ -75,7 +78,8 @@ public sealed class AdmissionTests : IDisposable
     [Fact]
     public void Any_user_may_recover_a_folder_of_their_own()
     {
-        var parsed = CommandRunner.Parse(CommandTree.Build(TimeProvider.System), ["store", "recover", "--yes", "--data-dir=copy"]);
+        var parsed =
+            CommandRunner.Parse(CommandTree.Build(TimeProvider.System, MkKinds.Table), ["store", "recover", "--yes", "--data-dir=copy"]);
         Assert.Null(ClusterChoice.Find(parsed));
         Assert.Null(Record.Exception(() => Admission.Admit(parsed, [], isRoot: false)));
     }
@@ -93,7 +97,7 @@ public sealed class AdmissionTests : IDisposable
     {
         if (kind is not null) File.WriteAllText(_paths.SpecFile, JsonSerializer.Serialize(SpecOf(kind), JsonSerializerOptions.Web));
         string[] words = [.. line.Split(' '), "--state", _paths.Root];
-        var parsed = CommandRunner.Parse(CommandTree.Build(TimeProvider.System), words);
+        var parsed = CommandRunner.Parse(CommandTree.Build(TimeProvider.System, MkKinds.Table), words);
         return Record.Exception(() => Admission.Admit(parsed, words, isRoot: false))?.Message;
     }
 }

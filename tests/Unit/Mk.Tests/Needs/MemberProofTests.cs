@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
@@ -59,8 +60,8 @@ public sealed class MemberProofTests : IDisposable
 
     [Fact]
     public void The_exceptions_are_commands() => Assert.Empty(MemberProof.Harmless.Concat(MemberProof.Moving)
-        .Except(CommandTree.Build(TimeProvider.System).Descendants().Select(c => c.FullName())));
+        .Except(CommandTree.Build(TimeProvider.System, MkKinds.Table).Descendants().Select(c => c.FullName())));
 
     private System.CommandLine.ParseResult Parse(string line) =>
-        CommandRunner.Parse(CommandTree.Build(TimeProvider.System), [.. line.Split(' '), "--state", _paths.Root]);
+        CommandRunner.Parse(CommandTree.Build(TimeProvider.System, MkKinds.Table), [.. line.Split(' '), "--state", _paths.Root]);
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 
@@ -9,7 +10,7 @@ namespace MiniKube.Mk.Tests.Parsing;
 /// <summary>Command lines are only parsed and admitted. None is run.</summary>
 public sealed class BlankValueTests
 {
-    private readonly RootCommand _root = CommandTree.Build(TimeProvider.System);
+    private readonly RootCommand _root = CommandTree.Build(TimeProvider.System, MkKinds.Table);
 
     private IEnumerable<Command> Commands => _root.Descendants()
         .Where(command => command.Action is not null && command.IsOwn() && !OwnCommands.Reading.Contains(command.FullName()));

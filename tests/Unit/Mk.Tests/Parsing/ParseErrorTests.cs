@@ -1,13 +1,14 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Cli.Mk.Parsing;
 
 namespace MiniKube.Mk.Tests.Parsing;
 
 public sealed class ParseErrorTests
 {
-    private readonly RootCommand _root = CommandTree.Build(TimeProvider.System);
+    private readonly RootCommand _root = CommandTree.Build(TimeProvider.System, MkKinds.Table);
 
     [Theory]
     [InlineData("up --nodes abc", "\"abc\" for \"--nodes\" flag: must be a whole number", "'mk up -h' for help and examples")]

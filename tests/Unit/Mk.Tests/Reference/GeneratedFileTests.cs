@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Help;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 
@@ -12,7 +13,7 @@ public sealed class GeneratedFileTests
     private const string Regenerate = "MK_WRITE_COMMANDS=1 dotnet test tests/Unit/Mk.Tests --filter GeneratedFileTests";
     private const string Note = $"Generated from the commands in src/Cli/Mk by: {Regenerate}";
 
-    private readonly GroupedCommands _root = (GroupedCommands)CommandTree.Build(TimeProvider.System);
+    private readonly GroupedCommands _root = (GroupedCommands)CommandTree.Build(TimeProvider.System, MkKinds.Table);
 
     [Fact]
     public void The_page_of_commands_is_current() =>

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Help;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
+using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Mk.Tests.Reference;
 
@@ -15,7 +17,7 @@ internal static class KindsPage
 
         | kind | started with |
         |---|---|
-        {string.Join('\n', ClusterKinds.All.Select(kind => $"| {kind.Name} | `{StartOf(kind)}` |"))}
+        {string.Join('\n', MkKinds.Table.All.Select(kind => $"| {kind.Name} | `{StartOf(kind)}` |"))}
 
         ## What works where
 
@@ -23,8 +25,8 @@ internal static class KindsPage
         instead. A command stands for its subcommands too, unless they are listed themselves. Commands that are not listed, such as `get`
         and `apply`, need at most a kubeconfig.
 
-        | commands | {string.Join(" | ", ClusterKinds.All.Select(kind => kind.Name))} |
-        |---|{string.Concat(ClusterKinds.All.Select(_ => "---|"))}
+        | commands | {string.Join(" | ", MkKinds.Table.All.Select(kind => kind.Name))} |
+        |---|{string.Concat(MkKinds.Table.All.Select(_ => "---|"))}
         {string.Join('\n', Rows(root))}
 
         - Commands with `--state` read the cluster's state folder. Where that belongs to another user, they need `sudo` too.
@@ -54,7 +56,7 @@ internal static class KindsPage
             && parent.Subcommands.Count(c => Cells(c) == Cells(command)) * 2 > parent.Subcommands.Count)
         .LastOrDefault(command);
 
-    private static string Cells(Command command) => string.Join(" | ", ClusterKinds.All.Select(kind =>
+    private static string Cells(Command command) => string.Join(" | ", MkKinds.Table.All.Select(kind =>
         !command.WorksIn(kind) ? "no"
         : command.DeclaredRoot() is not { } root || !root.AppliesTo(kind) ? "yes"
         : root.OnlyWith is { } flag ? $"root with `{flag.Name}`"

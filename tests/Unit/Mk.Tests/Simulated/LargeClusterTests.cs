@@ -1,6 +1,7 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Simulated;
 using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
@@ -42,7 +43,7 @@ public sealed class LargeClusterTests
     [InlineData(5000, 2, "5 nodes are dead: node-1, node-2, node-3 and 2 more")]
     public void Doctor_combines_the_findings_of_many_nodes_but_counts_each(int count, int findings, string first)
     {
-        var facts = new Facts { Now = DateTimeOffset.UnixEpoch, Spec = new SimulationSpec().ToCluster() };
+        var facts = new Facts { Kinds = MkKinds.Table, Now = DateTimeOffset.UnixEpoch, Spec = new SimulationSpec().ToCluster() };
         var results = Examination.Of(facts with { Processes = Cluster(count, dead: 5, notReady: 2) });
         var found = results.Single(r => r.Check.Alert == "TargetDown").Findings;
         Assert.Equal((findings, first), (found.Count, found[0].Title));
@@ -69,7 +70,7 @@ public sealed class LargeClusterTests
 
     private static List<ProcessStatus> Cluster(int count, int dead = 0, int notReady = 0)
     {
-        var host = new ProcessStatus { Process = ClusterLayout.Plan(new SimulationSpec().ToCluster(), Paths)[0], State = "running" };
+        var host = new ProcessStatus { Process = new SimulationSpec().ToCluster().Plan.Processes(Paths)[0], State = "running" };
         return
         [
             host,

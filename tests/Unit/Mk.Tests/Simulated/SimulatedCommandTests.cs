@@ -2,9 +2,11 @@ using System.CommandLine;
 using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Simulated;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Kinds.Machine;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Model;
 
@@ -41,7 +43,7 @@ public sealed class SimulatedCommandTests : IDisposable
             StringComparison.Ordinal);
         Assert.Contains(alternative, error.Message, StringComparison.Ordinal);
         Assert.True(Parse($"{name} {arguments}", _real).CommandResult.Command
-            .WorksIn(name == "init" ? ClusterKinds.Machine : ClusterKinds.Local));
+            .WorksIn(name == "init" ? MkCluster.Kind("machine") : MkCluster.Kind("local")));
     }
 
     [Theory]
@@ -51,7 +53,7 @@ public sealed class SimulatedCommandTests : IDisposable
     [InlineData("store members remove", "1 --endpoints=127.0.0.1:1", false)]
     [InlineData("store backups", "--backup-url=s3://bucket", false)]
     public void Other_commands_are_admitted(string name, string arguments, bool isSimulated) =>
-        Assert.Equal(isSimulated ? ClusterKinds.Simulated : null, Admission.CheckCluster(Parse($"{name} {arguments}", _simulated)));
+        Assert.Equal(isSimulated ? MkCluster.Kind("simulated") : null, Admission.CheckCluster(Parse($"{name} {arguments}", _simulated)));
 
     [Theory]
     [InlineData("--stores=1", "--stores does not apply")]
@@ -95,7 +97,7 @@ public sealed class SimulatedCommandTests : IDisposable
         Assert.Equal(_real, both.Chosen);
         Assert.Equal(_simulated, (both with { Real = new ClusterPaths(_folder) }).Chosen);
         Assert.Equal(_folder, new DefaultFolders(new ClusterPaths(_folder), _real).Chosen.Root);
-        var wipe = CommandTree.Build(TimeProvider.System).Parse("down --wipe");
+        var wipe = CommandTree.Build(TimeProvider.System, MkKinds.Table).Parse("down --wipe");
         Assert.Contains(_simulated.Root, Assert.Throws<CommandException>(() => ClusterChoice.NameChoice(both, "down", wipe)).Message,
             StringComparison.Ordinal);
     }
@@ -116,11 +118,12 @@ public sealed class SimulatedCommandTests : IDisposable
     /// <summary>Such a release ignores the member that it does not know.</summary>
     [Fact]
     public void A_release_without_simulated_clusters_refuses_the_spec() => Assert.Contains("layout must be",
-        Assert.Throws<ClusterException>((ClusterSpec.Load(_simulated)! with { Simulation = null }).Validate).Message,
+        Assert.Throws<ClusterException>((ClusterSpec.Load(_simulated)! with { Simulation = null }).Plan.Validate).Message,
         StringComparison.Ordinal);
 
     private static ParseResult Parse(string words, ClusterPaths paths) =>
-        CommandTree.Build(TimeProvider.System).Parse([.. words.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--state", paths.Root]);
+        CommandTree.Build(TimeProvider.System, MkKinds.Table)
+            .Parse([.. words.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--state", paths.Root]);
 
     private static async Task<string> ErrorAsync(string words, ClusterPaths paths) => (await Assert.ThrowsAnyAsync<Exception>(
         () => Parse(words, paths).InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false }))).Message;
@@ -128,7 +131,7 @@ public sealed class SimulatedCommandTests : IDisposable
     private ClusterPaths Create(string name, ClusterSpec spec)
     {
         var paths = new ClusterPaths(Path.Combine(_folder, name));
-        MachineFolder.Create(new LocalCluster(spec, paths, TimeProvider.System));
+        MachineFolder.Create(MkCluster.Of(spec, paths, TimeProvider.System));
         return paths;
     }
 }

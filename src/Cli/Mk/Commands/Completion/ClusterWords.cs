@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.KubeConfigs;
@@ -39,8 +40,10 @@ internal static class ClusterWords
         var paths = ClusterPaths.From(line.Values.GetValueOrDefault("--state"));
         using var readable = line.IsAtArgument ? RegularFiles.OpenRead(paths.SpecFile) : null;
         if (readable is null || ClusterSpec.Load(paths) is not { } spec) return [];
-        var (processes, nodes) = (ClusterLayout.Plan(spec, paths), spec.Kind.Targets().NodeNames(spec, line.CommandName));
-        if (!line.Command.WorksIn(spec.Kind)) return [];
+        var kind = line.Command.Kinds.Of(spec);
+        var plan = kind.PlanOf(spec);
+        var (processes, nodes) = (plan.Processes(paths), kind.Targets().NodeNames(plan, line.CommandName));
+        if (!line.Command.WorksIn(kind)) return [];
         return line.CommandName switch
         {
             "kill" or "stop" or "start" or "pause" or "resume" or "cut" or "heal" => processes.Select(p => p.Name).Concat(nodes),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Status;
@@ -33,7 +34,8 @@ internal static class MissingFeature
                 : Conflict(missing, other.Name);
         }
 
-        if (name == "logs" && line.Arguments is [var process] && IsProcess(process)) throw Conflict(missing, $"the log of {process}");
+        if (name == "logs" && line.Arguments is [var process] && IsProcess(process, root.Kinds))
+            throw Conflict(missing, $"the log of {process}");
         return $"{missing} of \"{name}\"";
     }
 
@@ -49,12 +51,12 @@ internal static class MissingFeature
     private static CommandLineException Conflict(string ofKubectl, string ofMk) =>
         new($"error: only kubectl has {ofKubectl}, and only mk has {ofMk}, so they cannot be used together");
 
-    private static bool IsProcess(string name)
+    private static bool IsProcess(string name, KindTable kinds)
     {
         var paths = ClusterPaths.From(null);
         try
         {
-            return File.Exists(paths.SpecFile) && LocalCluster.Open(paths, TimeProvider.System).Processes.Any(p => p.Name == name);
+            return File.Exists(paths.SpecFile) && kinds.Open(paths, TimeProvider.System).Processes.Any(p => p.Name == name);
         }
         catch (UnauthorizedAccessException)
         {

@@ -57,9 +57,9 @@ internal sealed class InitCommand(TimeProvider time)
     {
         using var _ = Member.Lock();
         var (progress, paths) = (new Progress(Console.Error, time), _machine.Paths(result));
-        await Member.FinishClearingAsync(paths, progress, time, cancellationToken);
+        await Member.FinishClearingAsync(result.Kinds, paths, progress, time, cancellationToken);
         if (MachineFolder.IsJoining(paths)) UnfinishedChange.RequireNone(paths);
-        var saved = Member.Find(paths, time)?.RequireControlPlane();
+        var saved = Member.Find(result.Kinds, paths, time)?.RequireControlPlane();
         var isRestore = _restore.IsGiven(result, saved);
         Option[] fixedByBackup = [.. _networks.OfMachines.Take(2), _podNetwork, _proxyMode, _tenants];
         if (isRestore && Array.Find(fixedByBackup, option => result.GetResult(option) is not null) is { } given)
@@ -72,7 +72,7 @@ internal sealed class InitCommand(TimeProvider time)
         var spec = saved is null ? await NewAsync(result, paths, cancellationToken)
             : Change(result, saved.Cluster.Spec.On(saved.Machine with { Address = _machine.Address(result) ?? saved.Machine.Address }));
         MachineNetwork.CheckPool(spec.Machine!.LoadBalancerPool);
-        var member = new Member(new LocalCluster(spec, paths, time)
+        var member = new Member(new LocalCluster(result.Kinds.Of(spec), spec, paths, time)
         {
             Timeout = _machine.Timeout(result),
             User = await SudoUser.FindAsync(cancellationToken),
@@ -102,7 +102,8 @@ internal sealed class InitCommand(TimeProvider time)
         var spec = _machine.New(result, isControlPlane: true, DefaultRoute.SourceAddress(AddressFamily.InterNetwork));
         // A restored cluster keeps what it had.
         spec = Apply(result, spec.On(spec.Machine! with { LoadBalancersOnNodes = !_restore.IsGiven(result, null) }));
-        return await LocalMachine.AdaptAsync(spec, _networks.Given(result), cancellationToken);
+        var kind = result.Kinds.Of(spec);
+        return await kind.Lifecycle.AdaptAsync(kind.PlanOf(spec), _networks.Given(result), cancellationToken);
     }
 
     private ClusterSpec Apply(ParseResult result, ClusterSpec spec)
@@ -149,7 +150,7 @@ internal sealed class InitCommand(TimeProvider time)
     private async Task<string> StartAsync(ParseResult result, Member member, Progress progress, CancellationToken cancellationToken)
     {
         await new FlagChange(member.Cluster, null, progress)
-            .RunAsync(cluster => cluster.StartAsync(progress, cancellationToken), cancellationToken);
+            .RunAsync(cluster => cluster.Kind.Lifecycle.StartAsync(cluster, progress, cancellationToken), cancellationToken);
         await WaitForApiAddressAsync(result, member, progress, cancellationToken);
         return await JoinHints.OfInitAsync(member, progress, time, cancellationToken);
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
@@ -40,9 +41,9 @@ internal sealed class JoinCommand(TimeProvider time)
         var timeout = _machine.Timeout(result);
         using var _ = Member.Lock();
         var (progress, paths) = (new Progress(Console.Error, time), _machine.Paths(result));
-        await Member.FinishClearingAsync(paths, progress, time, cancellationToken);
-        if (MachineFolder.IsJoining(paths)) await MachineJoin.UndoAsync(paths, progress, time, cancellationToken);
-        var saved = Member.Find(paths, time);
+        await Member.FinishClearingAsync(result.Kinds, paths, progress, time, cancellationToken);
+        if (MachineFolder.IsJoining(paths)) await MachineJoin.UndoAsync(result.Kinds, paths, progress, time, cancellationToken);
+        var saved = Member.Find(result.Kinds, paths, time);
         if (saved is null) MachineFolder.RequireUnused(paths);
         var own = await ClusterDiscovery.ReachAsync(server.Host, server.Port, cancellationToken);
         var discovery = new ClusterDiscovery(server, token, time) { Timeout = timeout };
@@ -50,7 +51,7 @@ internal sealed class JoinCommand(TimeProvider time)
             found => $"verified; its control plane is {Member.Names(found.Record.ControlPlane)}");
         var spec = saved?.Cluster.Spec
             ?? cluster.Record.Settings.ApplyTo(_machine.New(result, result.GetValue(_controlPlane), own.ToString()));
-        var member = new Member(new LocalCluster(_machine.Apply(result, spec), paths, time)
+        var member = new Member(new LocalCluster(result.Kinds.Of(spec), _machine.Apply(result, spec), paths, time)
         {
             IsJoin = true,
             Timeout = timeout,

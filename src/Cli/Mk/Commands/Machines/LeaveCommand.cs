@@ -43,7 +43,9 @@ internal sealed class LeaveCommand(TimeProvider time)
         using var _ = Member.Lock();
         var progress = new Progress(Console.Error, time);
         if (result.GetValue(_name) is null
-            && await Member.FinishClearingAsync(ClusterPaths.From(result.GetValue(_state)), progress, time, cancellationToken)) return;
+            && await Member.FinishClearingAsync(result.Kinds, ClusterPaths.From(result.GetValue(_state)), progress, time,
+                cancellationToken))
+            return;
         var member = Member.Open(result, _state, time);
         var removal = new MachineRemoval(member, progress, time) { Timeout = _timeout.Read(result), IsForced = result.GetValue(_force) };
         var standing = await member.IdentifyAsync(cancellationToken);

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands.Machines;
@@ -51,7 +52,7 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
         if (member.LacksBucketCredentials)
             throw new CommandException("the token was created without the credentials for the cluster's backups; "
                 + "on the machine where --backup-url was given, run: mk token create --control-plane");
-        await new MachineCertificates(member.Cluster.Spec, _paths, time).EnsureAsync(cancellationToken);
+        await new MachineCertificates(member.Cluster).EnsureAsync(cancellationToken);
         await using (var admin = ConnectDirectly(_paths.AdminKubeconfig, cluster.Server, member.Cluster.PatientOptions))
         {
             await JoinChecks.RequireFreeNamesAsync(admin, cluster.Record, _machine.TlsSans, cancellationToken);
@@ -101,7 +102,7 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
     {
         try
         {
-            await UndoAsync(_paths, progress, time, CancellationToken.None);
+            await UndoAsync(new KindTable(member.Cluster.Kind), _paths, progress, time, CancellationToken.None);
         }
         catch (Exception e) when (e is CommandException or ClusterException or IOException)
         {
@@ -112,9 +113,10 @@ internal sealed class MachineJoin(DiscoveredCluster cluster, JoinToken token, Me
     /// <summary>Takes out of the cluster whatever an unfinished join has added to it, and clears this machine.</summary>
     /// <exception cref="CommandException">The cluster does not respond. The machine is left as it is, so that this can be repeated.
     /// </exception>
-    public static async Task UndoAsync(ClusterPaths paths, Progress progress, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task UndoAsync(KindTable kinds, ClusterPaths paths, Progress progress, TimeProvider time,
+        CancellationToken cancellationToken)
     {
-        if (Member.Find(paths, time) is not { } member)
+        if (Member.Find(kinds, paths, time) is not { } member)
         {
             MachineFolder.Clear(paths);
             return;

@@ -22,7 +22,7 @@ internal static class MachineRecovery
         if (!isAlone || isUnfinished || ControlPlaneList.Load(member.Paths).Machines.Count > 1)
             removed = await TakeOverAsync(member, progress, time, cancellationToken);
         else progress.Line("✓", "store", $"{member.Machine.StoreName} is the only member, so there is nothing to recover");
-        await member.Cluster.StartAsync(progress, cancellationToken);
+        await member.Cluster.Kind.Lifecycle.StartAsync(member.Cluster, progress, cancellationToken);
         await Console.Out.WriteLineAsync(await JoinHints.OfRecoveryAsync(member, removed, time, cancellationToken), CancellationToken.None);
         return 0;
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MiniKube.Cli.Mk.Commands.Verbs;
 using MiniKube.Cli.Mk.Needs;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.StoreAccess;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
@@ -37,17 +38,17 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
     public static Member Open(ParseResult result, Option<string?> state, TimeProvider time)
     {
         var paths = ClusterPaths.From(result.GetValue(state));
-        return Find(paths, time)
+        return Find(result.Kinds, paths, time)
             ?? throw new CommandException($"there is no cluster in {paths.Root}; start one with `mk init`, or join one with `mk join`");
     }
 
     /// <returns>Null if the state folder has no cluster.</returns>
     /// <exception cref="CommandException">It has one of <c>mk up</c>.</exception>
-    public static Member? Find(ClusterPaths paths, TimeProvider time)
+    public static Member? Find(KindTable kinds, ClusterPaths paths, TimeProvider time)
     {
         if (ClusterSpec.Load(paths) is not { } spec) return null;
-        SharedNeeds.Membership.Check("this command", spec.Kind, paths);
-        return new Member(new LocalCluster(spec, paths, time), time);
+        SharedNeeds.Membership.Check("this command", kinds.Of(spec), paths);
+        return new Member(new LocalCluster(kinds.Of(spec), spec, paths, time), time);
     }
 
     /// <exception cref="CommandException">This machine is a worker.</exception>
@@ -83,16 +84,15 @@ internal sealed class Member(LocalCluster cluster, TimeProvider time)
     private IEnumerable<string> StoreUrls =>
         ControlPlaneList.Load(Paths).Machines.Select(m => $"https://{m.Address}:{ControlPlaneAddresses.StoreClientPort}");
 
-    public Member With(ClusterSpec spec) =>
-        new(new LocalCluster(spec, Paths, time) { Timeout = cluster.Timeout, User = cluster.User }, time);
+    public Member With(ClusterSpec spec) => new(cluster.With(spec), time);
 
     /// <summary>Finishes an interrupted <see cref="ClearAsync"/>, and undoes what has been interrupted before any cluster depended on it.
     /// </summary>
     /// <returns>Whether there was anything to do.</returns>
-    public static async Task<bool> FinishClearingAsync(ClusterPaths paths, Progress progress, TimeProvider time,
+    public static async Task<bool> FinishClearingAsync(KindTable kinds, ClusterPaths paths, Progress progress, TimeProvider time,
         CancellationToken cancellationToken)
     {
-        var (change, member) = (UnfinishedChange.Read(paths), Find(paths, time));
+        var (change, member) = (UnfinishedChange.Read(paths), Find(kinds, paths, time));
         if (change == MachineChange.Restore && member is not null)
             await member.ClearAsync(new Progress(TextWriter.Null, time), cancellationToken);
         else if (change is MachineChange.Clear or MachineChange.Restore || (member is null && MachineFolder.IsJoining(paths)))

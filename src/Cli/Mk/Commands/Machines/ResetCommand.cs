@@ -27,8 +27,8 @@ internal static class ResetCommand
         {
             using var _ = Member.Lock();
             var (paths, progress) = (ClusterPaths.From(result.GetValue(state)), new Progress(Console.Error, time));
-            await Member.FinishClearingAsync(paths, progress, time, cancellationToken);
-            await Console.Out.WriteLineAsync(Member.Find(paths, time) is { } member
+            await Member.FinishClearingAsync(result.Kinds, paths, progress, time, cancellationToken);
+            await Console.Out.WriteLineAsync(Member.Find(result.Kinds, paths, time) is { } member
                 ? await RunAsync(member, await member.IdentifyAsync(cancellationToken), progress, time, cancellationToken)
                 : DefaultFolders.Current().Real is var usual && File.Exists(usual.SpecFile)
                     ? throw new CommandException($"there is no cluster in {paths.Root}; that of this machine is in {usual.Root}")

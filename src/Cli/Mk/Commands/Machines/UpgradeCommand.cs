@@ -27,7 +27,7 @@ internal static class UpgradeCommand
         {
             using var _ = Member.Lock();
             var saved = Member.Open(result, state, time).Cluster;
-            var cluster = new LocalCluster(saved.Spec, saved.Paths, time)
+            var cluster = new LocalCluster(saved.Kind, saved.Spec, saved.Paths, time)
             {
                 Timeout = timeout.Read(result),
                 User = await SudoUser.FindAsync(cancellationToken),
@@ -54,10 +54,11 @@ internal static class UpgradeCommand
     public static async Task StartAsync(Member member, Progress progress, CancellationToken cancellationToken)
     {
         UnfinishedChange.RequireNone(member.Paths);
-        await member.Cluster.StartAsync(progress, cancellationToken);
+        await member.Cluster.Kind.Lifecycle.StartAsync(member.Cluster, progress, cancellationToken);
         await member.ShareAsync(progress, cancellationToken);
         var verdict = await member.VerdictAsync(progress, cancellationToken);
-        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await member.Cluster.Monitor.ReadStatusAsync(TimeSpan.Zero, cancellationToken)),
+        await Console.Out.WriteAsync("\n" + StatusTable.Placement(await member.Cluster.Monitor.ReadStatusAsync(TimeSpan.Zero,
+            cancellationToken)),
             CancellationToken.None);
         await Console.Out.WriteLineAsync($"\n{member.Machine.Name} {verdict}", CancellationToken.None);
         if (member.Machine.Version != Member.Version)

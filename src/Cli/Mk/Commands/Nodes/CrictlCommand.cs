@@ -1,7 +1,9 @@
 using System.CommandLine;
 using Grpc.Core;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Grpc.Client;
 using Runtime.V1;
@@ -39,17 +41,17 @@ public sealed class CrictlCommand(TimeProvider time)
     }
 
     /// <summary>A machine is its node, so it needs no <c>mk ssh</c>. Null for other clusters.</summary>
-    private static string? MachineEndpoint()
+    private static string? MachineEndpoint(KindTable kinds)
     {
         var paths = ClusterPaths.From(null);
-        return ClusterSpec.Load(paths)?.Kind.Targets().DefaultRuntimeEndpoint(paths);
+        return ClusterSpec.Load(paths) is { } spec ? kinds.Of(spec).Targets().DefaultRuntimeEndpoint(paths) : null;
     }
 
     private static Command Bind(Command command, Func<RuntimeClient, ParseResult, CallOptions, Task> run)
     {
         command.SetAction(async (arguments, cancellationToken) =>
         {
-            var endpoint = Environment.GetEnvironmentVariable("CONTAINER_RUNTIME_ENDPOINT") ?? MachineEndpoint()
+            var endpoint = Environment.GetEnvironmentVariable("CONTAINER_RUNTIME_ENDPOINT") ?? MachineEndpoint(command.Kinds)
                 ?? throw new CommandException("this command is for the shell of `mk ssh NODE`");
             using var channel = GrpcChannels.Open(endpoint);
             try

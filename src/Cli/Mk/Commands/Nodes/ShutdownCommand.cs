@@ -20,7 +20,7 @@ public static class ShutdownCommand
         command.SetAction(async (arguments, cancellationToken) =>
         {
             var node = arguments.GetValue(name)!;
-            var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
+            var cluster = arguments.OpenCluster(state, time);
             cluster.Kind.Targets().RequireOwn(cluster, "shutdown", node);
             await cluster.ShutDownAsync(node, cancellationToken);
             await Console.Out.WriteLineAsync($"{node} is shut down; start it with `{Installation.RootCommand} start {node}`",

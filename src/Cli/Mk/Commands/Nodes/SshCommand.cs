@@ -35,7 +35,7 @@ public static class SshCommand
             new Need(ClusterFeatures.NodeShell, "each node is a container; use `docker compose exec NODE bash`"));
         command.SetAction(async (arguments, cancellationToken) =>
         {
-            var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
+            var cluster = arguments.OpenCluster(state, time);
             cluster.Kind.Targets().RequireOwn(cluster, "ssh", arguments.GetValue(name)!);
             string[] shell = arguments.GetValue(words) is { Length: > 0 } given ? ["bash", "-c", string.Join(' ', given)] : ["bash"];
             using var process = Programs.Start(Prepare(cluster, cluster.RequireNode(arguments.GetValue(name)!), shell));

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Model;
@@ -47,7 +48,8 @@ public static class SystemdCommands
         {
             var unit = new Argument<string>("UNIT");
             var subcommand = new Command(verb, description) { unit, NoPager() };
-            subcommand.SetAction((given, token) => run(NameOf(given.GetValue(unit)!), Find(given.GetValue(unit)!, time), token));
+            subcommand.SetAction((given, token) =>
+                run(NameOf(given.GetValue(unit)!), Find(given.Kinds, given.GetValue(unit)!, time), token));
             command.Add(subcommand);
         }
     }
@@ -61,7 +63,7 @@ public static class SystemdCommands
         var catalog = new Option<bool>("--catalog", "-x") { Description = "add explanations from the message catalog, which is empty" };
         var command = new Command("journalctl", "Show the log of a unit of a node") { unit, follow, lines, end, catalog, NoPager() };
         command.Hidden = !SshCommand.IsOnNode;
-        command.SetAction((given, cancellationToken) => LogTail.CopyAsync(Find(given.GetValue(unit)!, time).Spec.LogFile,
+        command.SetAction((given, cancellationToken) => LogTail.CopyAsync(Find(given.Kinds, given.GetValue(unit)!, time).Spec.LogFile,
             given.GetValue(lines) ?? (given.GetValue(follow) ? 10 : given.GetValue(end) ? 1000 : null), given.GetValue(follow),
             Console.Out, time, cancellationToken));
         return command;
@@ -71,12 +73,12 @@ public static class SystemdCommands
 
     private static string NameOf(string unit) => unit.EndsWith(".service", StringComparison.Ordinal) ? unit[..^".service".Length] : unit;
 
-    private static ClusterProcess Find(string unit, TimeProvider time)
+    private static ClusterProcess Find(KindTable kinds, string unit, TimeProvider time)
     {
         var node = Environment.GetEnvironmentVariable(SshCommand.NodeVariable)
             ?? throw new CommandException("this command is for the shell of `mk ssh NODE`");
         return Units.TryGetValue(NameOf(unit), out var kind)
-            ? LocalCluster.Open(ClusterPaths.From(null), time).ProcessesOf(node).First(p => p.Spec.Kind == kind)
+            ? kinds.Open(ClusterPaths.From(null), time).ProcessesOf(node).First(p => p.Spec.Kind == kind)
             : throw new CommandException($"Unit {NameOf(unit)}.service could not be found. The units are {string.Join(", ", Units.Keys)}.");
     }
 

@@ -1,6 +1,7 @@
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
+using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Simulated;
 
 namespace MiniKube.Cli.Mk.Commands.Simulated;
@@ -20,13 +21,14 @@ internal sealed class KeptCopy : IDisposable
     };
 
     private readonly ClusterPaths _paths;
+    private readonly KindTable _kinds;
     private readonly TimeProvider _time;
     private readonly DirectoryInfo _scratch;
 
     /// <exception cref="CommandException">The folder is in use.</exception>
-    public KeptCopy(string folder, TimeProvider time)
+    public KeptCopy(KindTable kinds, string folder, TimeProvider time)
     {
-        (_paths, _time) = (new ClusterPaths(folder), time);
+        (_kinds, _paths, _time) = (kinds, new ClusterPaths(folder), time);
         if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
             throw new CommandException($"--keep: {folder} is not empty, and may have an earlier copy; choose another --output-dir");
         _scratch = Directory.CreateTempSubdirectory("mk-rehearse-");
@@ -37,7 +39,8 @@ internal sealed class KeptCopy : IDisposable
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        var cluster = await new SimulatedUp(_paths, null, Timeout, new Progress(TextWriter.Null, _time), _time).StartAsync(
+        var up = new SimulatedUp(_kinds, _paths, null, Timeout, new Progress(TextWriter.Null, _time), _time);
+        var cluster = await up.StartAsync(
             spec => spec with { Nodes = 0, Simulation = Settings },
             () => File.Copy(Seed, Path.Combine(_paths.Root, RehearsalRequest.SeedFile)), cancellationToken);
         var (mk, state) = (Installation.Command, SimulatedHints.StateFlag(_paths));

@@ -10,7 +10,8 @@ namespace MiniKube.Cli.Mk.Commands.Simulated;
 
 /// <summary><c>mk up</c> for a simulated cluster: chooses its ports, starts it, and adds it to the user's kubeconfig.</summary>
 /// <param name="consolePort">The port that the user has asked for; null for the saved one, or any.</param>
-internal sealed class SimulatedUp(ClusterPaths paths, int? consolePort, TimeSpan timeout, Progress progress, TimeProvider time)
+internal sealed class SimulatedUp(KindTable kinds, ClusterPaths paths, int? consolePort, TimeSpan timeout, Progress progress,
+    TimeProvider time)
 {
     private const int MaxPortAttempts = 3;
 
@@ -32,7 +33,7 @@ internal sealed class SimulatedUp(ClusterPaths paths, int? consolePort, TimeSpan
     public async Task<LocalCluster> StartAsync(Func<ClusterSpec, ClusterSpec> change, Action? prepare, CancellationToken cancellationToken)
     {
         var fresh = new SimulationSpec().ToCluster() with { ConsolePort = consolePort ?? LoopbackPorts.Free(1)[0] };
-        change(fresh).Validate(); // before a folder is created
+        kinds.PlanOf(change(fresh)).Validate(); // before a folder is created
         using var _ = await SimulatedFolder.LockAsync(paths, time, cancellationToken);
         var saved = ClusterSpec.Load(paths);
         var wanted = change(saved ?? fresh);
@@ -52,7 +53,7 @@ internal sealed class SimulatedUp(ClusterPaths paths, int? consolePort, TimeSpan
     private static bool Differ(ClusterSpec one, ClusterSpec other) =>
         (one.Simulation, one.Nodes, one.MultiTenant) != (other.Simulation, other.Nodes, other.MultiTenant);
 
-    private LocalCluster Open(ClusterSpec spec) => new(spec, paths, time) { Timeout = timeout };
+    private LocalCluster Open(ClusterSpec spec) => new(kinds.Of(spec), spec, paths, time) { Timeout = timeout };
 
     private bool HasHostEnded() => ClusterSpec.Load(paths) is { } spec && !Open(spec).Process(SimulatedLayout.Host).IsRunning;
 
@@ -63,7 +64,7 @@ internal sealed class SimulatedUp(ClusterPaths paths, int? consolePort, TimeSpan
             var cluster = Open(wanted = WithFreePorts(wanted));
             try
             {
-                await cluster.StartAsync(progress, cancellationToken);
+                await cluster.Kind.Lifecycle.StartAsync(cluster, progress, cancellationToken);
                 return cluster;
             }
             catch (ClusterException) when (attempt < MaxPortAttempts && TakenPorts(wanted).Count > 0)

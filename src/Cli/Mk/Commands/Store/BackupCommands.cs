@@ -25,7 +25,8 @@ internal static class BackupCommands
         {
             var (paths, given) = (ClusterPaths.From(arguments.GetValue(state)), arguments.GetValue(folder));
             var own = given is null ? ClusterSpec.Load(paths) : null;
-            if (options.Url(arguments, own?.Kind.Store().BucketOf(own)) is not { } url)
+            var bucket = own is null ? null : arguments.Kinds.Of(own).Store().BucketOf(own);
+            if (options.Url(arguments, bucket) is not { } url)
                 return await StoreProgram.RunAsync(["backups", FolderFlag(given, paths)], cancellation);
             string[] local = given is not null || Directory.Exists(paths.Backups) ? [FolderFlag(given, paths)] : [];
             return await StoreProgram.PrintAsync(

@@ -22,11 +22,11 @@ internal static class OnDemandBackup
         command.SetAction(async (arguments, cancellation) =>
         {
             var paths = ClusterPaths.From(arguments.GetValue(state));
-            var target = await StoreTarget.LocalAsync(paths, null, cancellation);
+            var target = await StoreTarget.LocalAsync(arguments.Kinds, paths, null, cancellation);
             var spec = ClusterSpec.Load(paths)!;
-            var url = options.Url(arguments, spec.Kind.Store().BucketOf(spec));
+            var url = options.Url(arguments, arguments.Kinds.Of(spec).Store().BucketOf(spec));
             var access = url is null ? null : options.Access(arguments, paths);
-            var name = await SaveAsync(target, spec.Kind.Store(), time.GetUtcNow(), cancellation);
+            var name = await SaveAsync(target, arguments.Kinds.Of(spec).Store(), time.GetUtcNow(), cancellation);
             string[] backup = [$"--backup-dir={paths.Backups}", $"--backup={name}"];
             var drill = await StoreProgram.CallAsync(["drill", .. backup], cancellation);
             if (drill.ExitCode != 0) return await StoreProgram.PrintAsync(drill);

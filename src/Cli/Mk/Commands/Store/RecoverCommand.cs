@@ -36,7 +36,7 @@ internal static class RecoverCommand
             var given = arguments.GetValue(folders) ?? [];
             var confirmed = arguments.GetValue(yes);
             if (given.Length > 0) return await StoreProgram.RunAsync(Arguments(given.Select(Path.GetFullPath), confirmed), cancellation);
-            var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
+            var cluster = arguments.OpenCluster(state, time);
             MachineStore.RequireMember(cluster.Spec);
             return await cluster.Kind.Store().RecoverAsync(cluster, confirmed, time, cancellation);
         });

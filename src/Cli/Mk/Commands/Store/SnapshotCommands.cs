@@ -62,7 +62,7 @@ internal static class SnapshotCommands
         command.SetAction(async (arguments, cancellation) =>
         {
             options.RequireUsed(arguments);
-            var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
+            var cluster = arguments.OpenCluster(state, time);
             MachineStore.RequireMember(cluster.Spec);
             var source = arguments.GetValue(file)!;
             if (!File.Exists(source) && Path.Combine(cluster.Paths.Backups, source) is var listed && File.Exists(listed)) source = listed;

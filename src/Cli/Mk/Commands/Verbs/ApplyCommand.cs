@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Cli.Mk.Resources.Applying;
 using MiniKube.Cli.Mk.Resources.Choosing;
@@ -59,7 +60,7 @@ public sealed class ApplyCommand(TimeProvider time)
     {
         var query = _choice.QueryOfFiles(arguments, _validate.IsOn(arguments));
         CheckOptions(arguments);
-        var traces = arguments.GetValue(_trace) ? new AppliedTraces(session, time) : null;
+        var traces = arguments.GetValue(_trace) ? new AppliedTraces(session, arguments.Kinds, time) : null;
         var (results, format) = (new List<JsonObject>(), arguments.GetValue(_output));
         var objects = await ChosenObjects.ResolveAsync(session, query, cancellationToken);
         var found = await objects.ReadAsync(ObjectReading.None, cancellationToken).ToListAsync(cancellationToken);

@@ -89,7 +89,7 @@ public sealed class LogsCommand(TimeProvider time)
         var paths = ClusterPaths.From(arguments.GetValue(_state));
         // For users who cannot read the state of the local cluster, the argument always names a pod.
         using var spec = RegularFiles.OpenRead(paths.SpecFile);
-        return spec is not null ? LocalCluster.Open(paths, _time) : null;
+        return spec is not null ? arguments.Kinds.Open(paths, _time) : null;
     }
 
     private async Task<int> PodAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)

@@ -36,7 +36,7 @@ internal static class IdentityChecks
         { IsBlocking = facts.IsFrozen || facts.Objects is null };
 
     private static Finding Copy(Facts facts) => new(Severity.Error,
-        $"this machine is a copy of {facts.Spec.NodeName(1)}, which runs at {facts.Spec.NodeIp(1)}",
+        $"this machine is a copy of {facts.Plan.NodeName(1)}, which runs at {facts.Plan.NodeIp(1)}",
         "It has the original's files and keys, but takes no part in the cluster. A reset here does not affect the original.",
         "sudo mk reset; to add this machine to the cluster, then join it with another --name");
 
@@ -44,8 +44,8 @@ internal static class IdentityChecks
     {
         var isAlone = !facts.IsWorker && facts.Machines.Count(m => m.Machine.IsControlPlane) == 1;
         var ifCopy = facts.Machine.Standing == Standing.Moved ? ""
-            : $"if this is a copy of {facts.Spec.NodeName(1)}, only run `sudo mk reset` here. Otherwise, ";
-        return new Finding(Severity.Error, $"this machine no longer has the address {facts.Spec.NodeIp(1)}",
+            : $"if this is a copy of {facts.Plan.NodeName(1)}, only run `sudo mk reset` here. Otherwise, ";
+        return new Finding(Severity.Error, $"this machine no longer has the address {facts.Plan.NodeIp(1)}",
             "Its processes listen there, and the other machines look for it there. Either fix keeps its volumes and backups.",
             $"{ifCopy}give it that address again, and make it a fixed one; or "
                 + (isAlone ? "move the cluster to its new address: sudo mk init --address NEW" : facts.ResetAndJoin()));

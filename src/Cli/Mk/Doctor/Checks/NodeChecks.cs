@@ -1,5 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 

@@ -1,4 +1,5 @@
 using MiniKube.Cli.Mk.Drills.Load;
+using MiniKube.Machinery.Cluster.Faults;
 
 namespace MiniKube.Cli.Mk.Drills.Scenarios;
 

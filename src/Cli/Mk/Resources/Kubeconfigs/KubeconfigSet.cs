@@ -48,7 +48,7 @@ public sealed class KubeconfigSet
     {
         using var readable = RegularFiles.OpenRead(paths.SpecFile);
         return readable is not null && ClusterSpec.Load(paths) is { IsWorker: true } worker
-            ? $"no kubeconfig found: {worker.NodeName(1)} is a worker; run this on the control plane, or set KUBECONFIG to a file that "
+            ? $"no kubeconfig found: {worker.RequireMachine().Name} is a worker; run this on the control plane, or set KUBECONFIG to a file that "
                 + "`mk kubeconfig` has printed there"
             : "no kubeconfig found; set KUBECONFIG, or start a cluster with `mk up`";
     }

@@ -36,7 +36,7 @@ internal sealed class LocalLifecycle : IClusterLifecycle
     {
         await NodeMounts.RemoveAsync(cancellationToken).ConfigureAwait(false);
         await new NodeFolders(1, cluster.Paths).ReleaseAsync(cancellationToken).ConfigureAwait(false);
-        await WayOut.CloseAsync(cluster.Spec, cancellationToken).ConfigureAwait(false);
+        await WayOut.CloseAsync(cluster.Plan, cancellationToken).ConfigureAwait(false);
         await progress.StepAsync("network", () => BridgeNetwork.RemoveAsync(cancellationToken),
             n => $"{n} namespaces removed").ConfigureAwait(false);
     }

@@ -12,12 +12,12 @@ namespace MiniKube.Machinery.Cluster.Kinds.Local;
 internal class LocalNodes(LocalCluster cluster) : HostNodes(cluster)
 {
     public override async Task<IEnumerable<MachineProblem>> CheckNetworkAsync(CancellationToken cancellationToken) =>
-        NetworkChecks.Overlaps(Cluster.Spec, await NetworksInUse.RoutedAsync(cancellationToken).ConfigureAwait(false),
+        NetworkChecks.Overlaps(Cluster.Plan, await NetworksInUse.RoutedAsync(cancellationToken).ConfigureAwait(false),
             isNew: !File.Exists(Cluster.Paths.SpecFile));
 
     public override async Task CreateAsync(Progress progress, CancellationToken cancellationToken)
     {
-        var (network, isRunning) = (new NetworkSetup(Cluster.Spec, progress), Cluster.Processes.Any(p => p.IsRunning));
+        var (network, isRunning) = (new NetworkSetup(Cluster.Plan, progress), Cluster.Processes.Any(p => p.IsRunning));
         await progress.StepAsync("network", () => network.RunAsync(isRunning, cancellationToken), ClusterStarter.Created("namespace"))
             .ConfigureAwait(false);
         await NodeMounts.EnsureAsync(Cluster.Plan.NodeNumbers, Cluster.Paths, cancellationToken).ConfigureAwait(false);
@@ -28,5 +28,5 @@ internal class LocalNodes(LocalCluster cluster) : HostNodes(cluster)
     public override Task ConfigureAsync(int node, Func<int?, Task> write, Progress progress) => write(null);
 
     public override Task<string?> FilterSourcesAsync(IReadOnlyCollection<Node> nodes, CancellationToken cancellationToken) =>
-        BridgeNetwork.FilterSourcesAsync(Cluster.Spec, nodes, cancellationToken);
+        BridgeNetwork.FilterSourcesAsync(Cluster.Plan, nodes, cancellationToken);
 }

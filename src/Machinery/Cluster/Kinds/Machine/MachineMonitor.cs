@@ -10,7 +10,7 @@ namespace MiniKube.Machinery.Cluster.Kinds.Machine;
 /// <summary>The processes of the other machines are reported by their agents.</summary>
 internal sealed class MachineMonitor(LocalCluster cluster) : LocalMonitor(cluster)
 {
-    public override Uri? ProxyMetrics => new($"http://{Cluster.Plan.NodeIp(1)}:{Layout.ProxyProcess.MetricsPort(Cluster.Spec)}/metrics");
+    public override Uri? ProxyMetrics => new($"http://{Cluster.Plan.NodeIp(1)}:{Layout.ProxyProcess.MetricsPort(Cluster.Plan)}/metrics");
 
     public override async Task<IReadOnlyList<ProcessStatus>> ReadWholeClusterAsync(CancellationToken cancellationToken) =>
         (await new SurveyReader(Cluster, Cluster.Time).ReadAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false)).Processes;

@@ -22,7 +22,7 @@ internal sealed class MachineNodes(LocalCluster cluster) : HostNodes(cluster)
     public override RuntimeMachine PrepareRuntime()
     {
         var runtime = _machine.RuntimeEndpoint is not null
-            ? ReadRuntime() with { Shims = [], Nvidia = NvidiaRuntimes.None, HasOwnCni = true }
+            ? HostRuntime.Read() with { Shims = [], Nvidia = NvidiaRuntimes.None, HasOwnCni = true }
             : base.PrepareRuntime() with { HasSystemd = _machine.HasSystemd, HasOwnCni = !_machine.HasPodNetwork };
         if (runtime.HasOwnCni) OwnCni.Prepare(runtime.CniFolder);
         return runtime with { IsWholeMachine = true };

@@ -22,7 +22,7 @@ public sealed class CheckupReader(LocalCluster cluster, TimeProvider time)
             Limits = await ReadLimitsAsync(cancellationToken).ConfigureAwait(false),
             Disks = await disks.ConfigureAwait(false),
             FailedUnits = await units.ConfigureAwait(false),
-            MissingPackages = [.. DebianPackages.Missing(cluster.Spec).Where(p => p.IsRequired).Select(p => p.Package).Distinct()],
+            MissingPackages = [.. DebianPackages.Missing(cluster.Plan).Where(p => p.IsRequired).Select(p => p.Package).Distinct()],
         };
     }
 

@@ -31,7 +31,7 @@ public sealed partial class GroupWorkerTests
 
         private string Deletion => IsOrphaning ? """ "deletionTimestamp":"2000-01-01T00:00:00Z","finalizers":["orphan"],""" : "";
 
-        private JsonArray References => new([.. Owners.Select(o => (JsonNode?)Machinery.Api.ApiJson.ToDocument(o))]);
+        private JsonArray References => new([.. Owners.Select(o => (JsonNode?)Machinery.Api.Records.ApiJson.ToDocument(o))]);
     }
 
     /// <summary>Adds the aggregated groups <c>a.io</c> and <c>b.io</c>, whose objects ignore writes.</summary>

@@ -1,7 +1,7 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
-namespace MiniKube.Machinery.Cluster.Observation;
+namespace MiniKube.Machinery.Cluster.Status;
 
 /// <summary>A reason for which a running node evicts or refuses pods. The texts are fixed, because a node writes its own conditions.
 /// </summary>
