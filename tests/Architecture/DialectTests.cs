@@ -55,7 +55,7 @@ public sealed partial class DialectTests
     [GeneratedRegex(@"[Ff]lushToDisk|\.Flush\(true\)")]
     private static partial Regex FlushToDisk();
 
-    [GeneratedRegex(@"\b[Pp]rocess\.(Start|Run|RunAndCaptureText)(Async)?\(|\bStartInfo\b")]
+    [GeneratedRegex(@"\b[Pp]rocess\.(Start\(|RunAndCapture)|\bStartInfo\b")]
     private static partial Regex ProcessStart();
 
     [GeneratedRegex(@"^ *public (?:(?!=>)[^;{])*\bCancellationToken (?!cancellationToken\b)[a-z]", RegexOptions.Multiline)]

@@ -152,8 +152,6 @@ public sealed class OurAuthTests(OurStore store) : AuthSuiteBase(store), IClassF
                 "etcdserver: revision of auth store is old");
             await Kv.PutAsync(new PutRequest { Key = Key("a") }, await SignInAsync("ann", "a"));
         }
-
-        ValueTask IAsyncDisposable.DisposeAsync() => new(DisposeAsync());
     }
 
     private sealed class Under(LocalStore own) : IStoreUnderTest

@@ -19,13 +19,21 @@ public sealed class FlagBinderTests : IDisposable
     [Fact]
     public void Values_come_from_the_command_line_then_environment_then_file_then_default()
     {
-        File.WriteAllText(_file, "secure-port: 3\nname: file\nperiod: 3s\nservers: [x, y]\n");
+        File.WriteAllText(_file, "secure-port: 3\nname: file\nperiod: 3s\nservers: [x, 'y']\n");
         _environment["T_NAME"] = "env";
         _environment["T_SECURE_PORT"] = "2";
         var options = Bind("--config", _file, "--secure-port=1").Options!;
         Assert.Equal((1, "env", TimeSpan.FromSeconds(3), true), (options.SecurePort, options.Name, options.Period, options.Elect));
         Assert.Equal(["x", "y"], options.Servers);
         Assert.Equal(7, options.Group.Depth);
+    }
+
+    [Fact]
+    public void A_file_is_read_by_the_rules_of_Kubernetes()
+    {
+        File.WriteAllText(_file, "<<: {name: merged}\nservers: [no, 'no', 0x10]\n");
+        var settings = FlagFile.Read(_file, new HashSet<string> { "name", "servers" });
+        Assert.Equal(["merged", "false", "no", "16"], settings.Values.SelectMany(values => values));
     }
 
     [Fact]

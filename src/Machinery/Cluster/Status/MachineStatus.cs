@@ -1,7 +1,5 @@
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Cluster.Observation;
-using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Status;
@@ -52,7 +50,7 @@ public sealed record MachineStatus(KnownMachine Machine)
     internal IReadOnlyList<Connection> Connections { get; init; } = [];
 
     /// <summary>Whether nothing on it responds.</summary>
-    public bool IsDown => Failure.Length > 0 && !IsDistrusted && Processes.All(p => p.State == MachineProcesses.Unreachable);
+    public bool IsDown => Failure.Length > 0 && !IsDistrusted && Processes.All(p => p.State == ProcessStatus.UnreachableState);
 
     /// <summary>The role of its member of the store; empty if it has none, or the role is unknown.</summary>
     public string StoreRole => Processes.FirstOrDefault(p => p.Process.Kind == ProcessKind.Store)?.Role ?? "";

@@ -9,6 +9,9 @@ public sealed record ProcessStatus
     /// <summary>The state of a process that cannot be observed at the moment.</summary>
     internal const string UnknownState = "unknown";
 
+    /// <summary>The state of a process whose machine does not respond.</summary>
+    internal const string UnreachableState = "unreachable";
+
     public required ProcessSpec Process { get; init; }
 
     /// <summary>The name of its machine; empty unless the cluster consists of machines.</summary>

@@ -12,7 +12,7 @@ namespace MiniKube.Machinery.Cluster.Observation.Machines;
 internal static class MachineProcesses
 {
     /// <summary>The state of a process that nobody reports on, and that does not seem to run.</summary>
-    public const string Unreachable = "unreachable";
+    public const string Unreachable = ProcessStatus.UnreachableState;
 
     /// <summary>The state of a process that nobody reports on, but that seems to run.</summary>
     public const string Unknown = ProcessStatus.UnknownState;
