@@ -38,10 +38,11 @@ public abstract class ApiCommandTests : IAsyncLifetime
             """);
     }
 
-    public async ValueTask DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         await Api.DisposeAsync();
         File.Delete(_kubeconfig);
+        GC.SuppressFinalize(this);
     }
 
     /// <summary>Sets the responses of a server that has only ConfigMaps.</summary>

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace MiniKube.Mk.Tests;
 
 [Collection(ApiCommandTests.Collection)]
-public sealed class ApplyTests : ApiCommandTests, IDisposable
+public sealed class ApplyTests : ApiCommandTests
 {
     private readonly string _manifest = Path.GetTempFileName();
 
@@ -17,7 +17,11 @@ public sealed class ApplyTests : ApiCommandTests, IDisposable
         metadata: {name: two}
         """);
 
-    public void Dispose() => File.Delete(_manifest);
+    public override ValueTask DisposeAsync()
+    {
+        File.Delete(_manifest);
+        return base.DisposeAsync();
+    }
 
     [Fact]
     public async Task A_dry_run_prints_the_objects_that_would_be_created()

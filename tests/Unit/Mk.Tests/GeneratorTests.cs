@@ -5,7 +5,7 @@ namespace MiniKube.Mk.Tests;
 
 /// <summary>What the subcommands of <c>mk create</c>, and <c>mk auth can-i</c>, send.</summary>
 [Collection(Collection)]
-public sealed class GeneratorTests : ApiCommandTests, IDisposable
+public sealed class GeneratorTests : ApiCommandTests
 {
     private const string Core = """
         {"items": [{"metadata": {}, "versions": [{"version": "v1", "resources": [
@@ -30,7 +30,11 @@ public sealed class GeneratorTests : ApiCommandTests, IDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mk-create-");
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public override ValueTask DisposeAsync()
+    {
+        _folder.Delete(recursive: true);
+        return base.DisposeAsync();
+    }
 
     [Theory]
     [InlineData("create role r --verb=list --resource=deployments,pod,svc", "rules",

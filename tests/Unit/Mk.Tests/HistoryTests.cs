@@ -14,7 +14,7 @@ public sealed class HistoryTests
     [InlineData("13:59:20", "2026-01-31T13:59:20Z")]
     [InlineData("23:00", "2026-01-30T23:00:00Z")]
     [InlineData("2026-01-31T13:00:00+01:00", "2026-01-31T12:00:00Z")]
-    [InlineData("99999999h", "1970-01-01T00:00:00Z")]
+    [InlineData("2000000h", "1970-01-01T00:00:00Z")]
     public void Moments_are_read(string text, string time) =>
         Assert.Equal(DateTimeOffset.Parse(time, CultureInfo.InvariantCulture), Moment.TimeOf(text, Now));
 

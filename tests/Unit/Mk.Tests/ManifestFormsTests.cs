@@ -6,11 +6,15 @@ namespace MiniKube.Mk.Tests;
 
 /// <summary>The forms in which people save and name manifests.</summary>
 [Collection(ApiCommandTests.Collection)]
-public sealed class ManifestFormsTests : ApiCommandTests, IDisposable
+public sealed class ManifestFormsTests : ApiCommandTests
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("manifests").FullName;
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public override ValueTask DisposeAsync()
+    {
+        Directory.Delete(_folder, recursive: true);
+        return base.DisposeAsync();
+    }
 
     /// <summary>In the text, <c>@a</c> stands for the ConfigMap a as YAML, and <c>$a</c> for it as JSON.</summary>
     [Theory]

@@ -7,7 +7,7 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.Mk.Tests.Describing;
 
 [Collection(ApiCommandTests.Collection)]
-public sealed class DescriptionTests : RecordedCommandTests, IDisposable
+public sealed class DescriptionTests : RecordedCommandTests
 {
     private readonly string? _zone = Environment.GetEnvironmentVariable("TZ");
 
@@ -15,7 +15,11 @@ public sealed class DescriptionTests : RecordedCommandTests, IDisposable
 
     public static TheoryData<string> Files => [.. Recordings("Describing")];
 
-    public void Dispose() => UseZone(_zone);
+    public override ValueTask DisposeAsync()
+    {
+        UseZone(_zone);
+        return base.DisposeAsync();
+    }
 
     [Theory]
     [MemberData(nameof(Files))]

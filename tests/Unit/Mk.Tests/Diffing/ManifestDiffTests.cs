@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Patch;
 namespace MiniKube.Mk.Tests.Diffing;
 
 [Collection(ApiCommandTests.Collection)]
-public sealed partial class ManifestDiffTests : ApiCommandTests, IDisposable
+public sealed partial class ManifestDiffTests : ApiCommandTests
 {
     private const string Live = """
         {"apiVersion": "v1", "kind": "Secret", "data": {"a": "b2xk", "b": "b2xk"},
@@ -16,10 +16,11 @@ public sealed partial class ManifestDiffTests : ApiCommandTests, IDisposable
     private readonly string _file = Path.GetTempFileName();
     private readonly Dictionary<string, string?> _variables = [];
 
-    public void Dispose()
+    public override ValueTask DisposeAsync()
     {
         File.Delete(_file);
         foreach (var (name, value) in _variables) Environment.SetEnvironmentVariable(name, value);
+        return base.DisposeAsync();
     }
 
     [Theory]
