@@ -55,6 +55,8 @@ public sealed class SavedListTests
     [InlineData("controllers=*,-a", "controllers=*,a", "controllers=*,a")]
     [InlineData("v=2", "disable-admission-plugins=A enable-admission-plugins=A", "v=2 enable-admission-plugins=A")]
     [InlineData("controllers=*,-a", "controllers=-b", "controllers=*,-a,-b")]
+    [InlineData("disable-admission-plugins=A", "disable-admission-plugins- enable-admission-plugins=B", "enable-admission-plugins=B")]
+    [InlineData("controllers=a,b", "controllers=-b", "controllers=a,-b")]
     [InlineData("controllers=*,-a", "controllers=b", "controllers=b")]
     public void Flags_merge_by_name_and_a_repeated_command_changes_nothing(string saved, string given, string expected)
     {

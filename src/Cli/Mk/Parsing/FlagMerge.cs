@@ -45,12 +45,12 @@ internal static class FlagMerge
         return merged;
     }
 
-    /// <summary>Exceptions add to an earlier list with <c>*</c>. Any other list names all that run.</summary>
+    /// <summary>Exceptions add to the earlier list. Any other list names all that run.</summary>
     public static List<string> MergeControllers(IReadOnlyList<string> saved, IReadOnlyList<string> given)
     {
         var hasExceptions = given.Count > 1 && given.Contains("*", StringComparer.Ordinal);
         var isOnlyExceptions = given.All(item => item.StartsWith('-'));
-        var addsExceptions = (hasExceptions || isOnlyExceptions) && saved.Contains("*", StringComparer.Ordinal);
+        var addsExceptions = isOnlyExceptions || (hasExceptions && saved.Contains("*", StringComparer.Ordinal));
         var keepsSaved = addsExceptions || given.All(ListChange.IsRemoval);
         return ListChange.Merge(keepsSaved ? saved : [], given, (value, entry) => NamesItem(Controllers, value, entry));
     }
@@ -95,7 +95,10 @@ internal static class FlagMerge
 
     /// <summary>Takes a plugin out of a flag if a later flag says the opposite, as when the command line follows a file.</summary>
     private static IEnumerable<string> WithoutOverruled(List<string> flags) => flags.SelectMany((flag, index) =>
-        WithoutOpposites(NameOf(flag), [flag], flags.Skip(index + 1).ToLookup(NameOf, StringComparer.Ordinal)));
+    {
+        var later = flags.Skip(index + 1).ToLookup(NameOf, StringComparer.Ordinal);
+        return ItemsOf(flag).Count == 0 ? [flag] : WithoutOpposites(NameOf(flag), [flag], later);
+    });
 
     /// <summary>The API server disables a plugin that is in both lists, so the newer choice replaces the saved one.</summary>
     private static List<string> WithoutOpposites(string name, List<string> saved, ILookup<string, string> given)
