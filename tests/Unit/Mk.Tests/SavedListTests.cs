@@ -3,6 +3,7 @@ using MiniKube.Cli.Mk;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Machines;
 using MiniKube.Cli.Mk.Commands.Simulated;
+using MiniKube.Cli.Mk.Kinds;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
@@ -141,7 +142,7 @@ public sealed class SavedListTests
         var disable = new DisableOption();
         var networks = new NetworkOptions();
         var pool = new PoolOption();
-        var command = new Command("test");
+        var command = new RootWithKinds("test", MkKinds.Table);
         foreach (var option in components.All.Concat(spec.Simulation is null ? [disable, pool, .. networks.All] : simulated.All))
             command.Options.Add(option);
 

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.ControlPlane.Scheduler.Profiles;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Scheduler.Tests;
@@ -39,6 +40,15 @@ public sealed class ConfigurationTests
         world.Watch.PodAdded(Make.Pod("there", cpu: "1", node: "b"));
         var pod = Make.Pod("p", cpu: "1");
         Assert.Equal("b", await world.ScheduleAsync(pod with { Spec = pod.Spec! with { SchedulerName = "packing" } }));
+    }
+
+    [Fact]
+    public void A_file_may_use_merge_keys_but_not_repeat_a_key()
+    {
+        var merged = Read("enableProfiling: no\nprofiles:\n- &first {schedulerName: one}\n- {<<: *first, schedulerName: two}");
+
+        Assert.Equal(["one", "two"], merged.Profiles.Select(profile => profile.SchedulerName));
+        Assert.Equal("duplicate field \"profiles\"", Assert.Throws<DecodeException>(() => Read("profiles: []\nprofiles: []")).Message);
     }
 
     [Fact]

@@ -35,7 +35,9 @@ internal static class WebhookKubeconfig
     private static KubeConfigDocument Read(string path)
     {
         var file = KubeConfigDocument.Load(path);
-        var unsupported = file.Root.Select(field => field.Key).Except([.. TopFields, .. KubeConfigDocument.Sections]).Concat(
+        Require(file.Root["apiVersion"]?.ToString() is null or "v1", "kind", "expected Config of v1");
+        var atTop = file.Root.Select(field => field.Key).Except([.. TopFields, .. KubeConfigDocument.Sections]);
+        var unsupported = atTop.Concat(file.StrayFields).Concat(
             from section in KubeConfigDocument.Sections
             from entry in file.Section(section).Index()
             from field in entry.Item.Value!.AsObject()

@@ -31,7 +31,7 @@ public static class ConfigurationReader
 
     public static SchedulerConfiguration Read(TextReader reader)
     {
-        if (YamlDocuments.ParseFirst(reader.ReadToEnd(), out _) is not JsonObject map)
+        if (YamlDocuments.ParseStrictly(reader.ReadToEnd()) is not JsonObject map)
             throw new ConfigurationException("the configuration is empty");
         var root = new YamlObject(map, "");
         if (root.Text("apiVersion") != ApiVersion || root.Text("kind") != "KubeSchedulerConfiguration")

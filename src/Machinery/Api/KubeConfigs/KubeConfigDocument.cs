@@ -31,6 +31,10 @@ public sealed class KubeConfigDocument
     /// <summary>As in the file, but each section is an object that has its entries by name. It may be changed.</summary>
     public JsonObject Root { get; } = [];
 
+    /// <summary>The members of entries that are neither their name nor their content, such as a token that is indented too little.
+    /// </summary>
+    public List<string> StrayFields { get; } = [];
+
     public string? CurrentContext => Root[Current]?.ToString() is { Length: > 0 } name ? name : null;
 
     /// <summary>Reads YAML or JSON. The file is read once, so it may be a pipe.</summary>
@@ -100,6 +104,8 @@ public sealed class KubeConfigDocument
         if (named is not JsonObject || named[section[..^1]] is not (JsonObject or null))
             throw new DecodeException($"each entry of {section} must have a name and a {section[..^1]}");
         var name = named["name"]?.ToString() ?? "";
+        var stray = named.AsObject().Select(member => member.Key).Except(["name", section[..^1]]);
+        StrayFields.AddRange(stray.Select(key => $"{section}[{Section(section).Count}].{key}"));
         if (!Section(section).TryAdd(name, named[section[..^1]]?.DeepClone() ?? new JsonObject()))
             throw new DecodeException($"duplicate name \"{name}\" in {section}");
     }

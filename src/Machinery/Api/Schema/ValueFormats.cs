@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api.Cel.Libraries;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Machinery.Api.Schema;
 
@@ -15,8 +16,6 @@ public static partial class ValueFormats
 {
     private const string Atom = @"[^\s\x00-\x1f\x7f""(),.:;<>@\[\\\]]+";
 
-    private static readonly Regex Duration = new(@"^([+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|ms|s|m|h))+\z|^0\z",
-        RegexOptions.NonBacktracking);
     private static readonly Regex Mac = new(@"^(X((:X){5}|(:X){7}|(:X){19}|(-X){5}|(-X){7}|(-X){19})|XX((\.XX){2,3}|(\.XX){9}))\z"
         .Replace("X", "[0-9A-Fa-f]{2}", StringComparison.Ordinal), RegexOptions.NonBacktracking);
     private static readonly Regex Email =
@@ -34,7 +33,7 @@ public static partial class ValueFormats
     {
         "date-time" or "datetime" => Rfc3339().IsMatch(text) && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out _),
         "date" => DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _),
-        "duration" => Duration.IsMatch(text) || WordDuration.TryParse(text, out _),
+        "duration" => GoDuration.TryParseNanoseconds(text, out _) || WordDuration.TryParse(text, out _),
         "byte" => text.Length > 0 && Base64.IsValid(text) && !text.AsSpan().ContainsAny(" \t\r\n"),
         "ipv4" => text.Contains('.', StringComparison.Ordinal) && IsLenientAddress(text),
         "ipv6" => text.Contains(':', StringComparison.Ordinal) && !text.AsSpan().ContainsAny('%', '[') && IPAddress.TryParse(text, out _),

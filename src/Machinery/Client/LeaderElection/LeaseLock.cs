@@ -25,7 +25,7 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
     /// until the answer to the next, so on a slow store it must hold two writes.</summary>
     private TimeSpan _extension;
 
-    /// <summary>Never reset, because a rival of an earlier release would not shorten a long Lease.</summary>
+    /// <summary>Never reset, because a rival such as Kubernetes' own component would not shorten a long Lease.</summary>
     private bool _hasRival;
 
     public string? Holder

@@ -61,6 +61,7 @@ public sealed class UserKubeconfig(SudoUser user, ClusterPaths paths, Progress p
         ? before[member.Key] is JsonArray old && old.Count == items.Count && items.All(i => old.Any(o => JsonNode.DeepEquals(i, o)))
         : JsonNode.DeepEquals(member.Value, before[member.Key]));
 
+    /// <summary>The file is written back, so a second document, which readers ignore, would be lost.</summary>
     private static JsonObject Parse(string text) => YamlDocuments.Parse(text) switch
     {
         [] => new JsonObject { ["apiVersion"] = "v1", ["kind"] = "Config" },

@@ -25,7 +25,7 @@ internal sealed record ShutdownSettings(string Node, int GraceSeconds)
     {
         try
         {
-            var period = (YamlDocuments.ReadFile(file) as JsonObject)?["shutdownGracePeriod"]?.ToString();
+            var period = (YamlDocuments.ParseFirst(File.ReadAllText(file), out _) as JsonObject)?["shutdownGracePeriod"]?.ToString();
             return period is "" or "0s" ? null : period;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or DecodeException)

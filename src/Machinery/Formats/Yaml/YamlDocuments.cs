@@ -50,9 +50,16 @@ public static class YamlDocuments
         return document;
     }
 
-    /// <summary>The first document of a file of settings, or null if it is empty. The file may be UTF-16 with a byte order mark.</summary>
-    /// <exception cref="DecodeException">The text is not YAML, has no JSON form, or exceeds a limit.</exception>
-    public static JsonNode? ReadFile(string path) => ParseFirst(File.ReadAllText(path), out _);
+    /// <summary>The first document of a file of settings, or null if it is empty. A key may override one that a merge key has brought.
+    /// </summary>
+    /// <exception cref="DecodeException">The text is not YAML, has no JSON form, exceeds a limit, or repeats a key.</exception>
+    public static JsonNode? ParseStrictly(string text)
+    {
+        List<string> repeated = [];
+        var json = new YamlConversion(Scan(text), repeated: null, scale: 1).Run(withRepeats: true);
+        var document = JsonTree.Parse(json, repeated, maxDepth: JsonLimits.ReaderDepth, maxValues: int.MaxValue);
+        return repeated is [var first, ..] ? throw new DecodeException($"duplicate field \"{first}\"") : document;
+    }
 
     /// <summary>As <see cref="ToJson"/>, but with only the last of repeated keys.</summary>
     public static byte[] BodyToJson(ReadOnlySpan<byte> body, List<string> repeated) =>

@@ -30,7 +30,7 @@ internal static class FlagFile
     {
         try
         {
-            var document = YamlDocuments.ReadFile(path) ?? new JsonObject();
+            var document = YamlDocuments.ParseStrictly(File.ReadAllText(path)) ?? new JsonObject();
             return document as JsonObject ?? throw new FlagException($"{path} is not a YAML mapping of flag names to values");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or DecodeException)

@@ -44,6 +44,7 @@ public sealed class WebhookCredentialTests : IDisposable
 
     [Theory]
     [InlineData("users: [{name: a, user: {password: secret}}]", "unknown or unsupported field \"users[0].user.password\"")]
+    [InlineData("users: [{name: a, token: secret}]", "unknown or unsupported field \"users[0].token\"")]
     [InlineData("users: [{name: a}, {name: a}]", "duplicate name \"a\" in users")]
     [InlineData("clusters: [{name: a, cluster: {server: 'https://a'}}]", "clusters: must be empty")]
     [InlineData("users: [{name: 'https://a'}]", "user \"https://a\": name: must be a host")]

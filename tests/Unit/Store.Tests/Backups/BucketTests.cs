@@ -152,7 +152,7 @@ public sealed class BucketTests : IAsyncLifetime
         Configure(_s3, keyId: "other");
         await FailsAsync<IOException>(Url, "InvalidAccessKeyId");
         await File.WriteAllTextAsync(Config, $$"""{"secretAccessKey": {{FakeS3.Secret}}}""");
-        await FailsAsync<InvalidDataException>(Url, "line 1: expected a JSON object");
+        await FailsAsync<InvalidDataException>(Url, "expected a JSON or YAML object");
     }
 
     [Fact]

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
+using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Formats.Yaml;
 
 namespace MiniKube.ControlPlane.Store.Backups.S3;
 
@@ -50,12 +52,13 @@ internal sealed class BucketSettings
         if (file.Length == 0) throw new InvalidDataException("--backup-s3-config is required for an s3:// URL");
         try
         {
-            var settings = JsonSerializer.Deserialize(File.ReadAllText(file), BucketJson.Default.BucketSettings) ?? new BucketSettings();
+            var settings = YamlDocuments.ParseStrictly(File.ReadAllText(file)).Deserialize(BucketJson.Default.BucketSettings)
+                ?? new BucketSettings();
             return settings.Problem() is { } problem ? throw new InvalidDataException($"{file}: {problem}") : settings;
         }
-        catch (JsonException e)
+        catch (Exception e) when (e is JsonException or DecodeException)
         {
-            throw new InvalidDataException($"{file}, line {e.LineNumber + 1}: expected a JSON object with the strings endpoint, region, "
+            throw new InvalidDataException($"{file}: expected a JSON or YAML object with the strings endpoint, region, "
                 + "accessKeyId, secretAccessKey, sessionToken and certificateAuthority, and no other fields");
         }
     }

@@ -48,7 +48,7 @@ public sealed record AgentReply(string? Error = null, AgentGreeting? Greeting = 
     /// <summary>With the status: whether the machine has begun to join, and not finished.</summary>
     public bool IsJoining { get; init; }
 
-    /// <summary>With the status: see <see cref="VolumeFolders.Read"/>. Null from an agent of an earlier version.</summary>
+    /// <summary>With the status: see <see cref="VolumeFolders.Read"/>.</summary>
     public IReadOnlyDictionary<string, bool>? Volumes { get; init; }
 }
 
@@ -76,7 +76,6 @@ public sealed record ProcessReport(ProcessKind Kind, string Address, string Stat
     IReadOnlyList<Fault> Faults, IReadOnlyDictionary<string, double> Numbers, int? Pid, int Restarts, DateTimeOffset? StateSince,
     TimeSpan? Uptime, double? CpuPercent, long? ResidentBytes)
 {
-    /// <summary>Null from an agent of an earlier version.</summary>
     public long? ProportionalBytes { get; init; }
 
     public static ProcessReport Of(ProcessStatus status) => new(status.Process.Kind, status.Process.Address, status.State, status.Role,
