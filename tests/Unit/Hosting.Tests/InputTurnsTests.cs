@@ -3,9 +3,14 @@ using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Hosting.Tests;
 
-public sealed class InputTurnsTests
+public sealed class InputTurnsTests : IAsyncLifetime
 {
     private readonly KeyedLocks _locks = new();
+
+    /// <summary>A turn belongs to a thread, and the test before this one may have ended inside one.</summary>
+    public async ValueTask InitializeAsync() => await Task.Yield();
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
     public async Task Input_waits_only_for_its_own_tenant()

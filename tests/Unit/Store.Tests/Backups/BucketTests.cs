@@ -151,7 +151,7 @@ public sealed class BucketTests : IAsyncLifetime
         await FailsAsync<InvalidDataException>(Url, "sha256");
         Configure(_s3, keyId: "other");
         await FailsAsync<IOException>(Url, "InvalidAccessKeyId");
-        await File.WriteAllTextAsync(Config, $$"""{"secretAccessKey": {{FakeS3.Secret}}}""");
+        await File.WriteAllTextAsync(Config, $$"""{"secretAccessKey": *{{FakeS3.Secret}}}""");
         await FailsAsync<InvalidDataException>(Url, "expected a JSON or YAML object");
     }
 
