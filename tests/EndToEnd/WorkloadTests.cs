@@ -110,8 +110,13 @@ public sealed class WorkloadTests(LocalClusterFixture cluster)
         await cluster.ExampleAsync();
         var status = (await cluster.EtcdctlAsync("endpoint status --cluster -w table")).MustSucceed();
         Assert.Equal(3, status.Output.Split('\n').Count(l => l.Contains("https://127.0.0.1:", StringComparison.Ordinal)));
-        var keys = (await cluster.EtcdctlAsync("get /registry/pods --prefix --keys-only")).MustSucceed();
-        Assert.Equal(3, keys.Output.Split('\n').Count(l => l.StartsWith("/registry/pods/default/web-", StringComparison.Ordinal)));
+        // The pods of an earlier rollout may still be terminating.
+        await Shell.UntilAsync("the keys of three pods", async () =>
+        {
+            var keys = (await cluster.EtcdctlAsync("get /registry/pods --prefix --keys-only")).MustSucceed();
+            var pods = keys.Output.Split('\n').Count(l => l.StartsWith("/registry/pods/default/web-", StringComparison.Ordinal));
+            return (pods == 3, keys.Output);
+        });
         (await cluster.EtcdctlAsync("member list")).MustSucceed().MustSay("store-1").MustSay("store-3");
     }
 
