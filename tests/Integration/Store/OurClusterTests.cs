@@ -11,9 +11,7 @@ public sealed class OurClusterKvTests(OurCluster store) : KvSuite(store), IClass
 /// <summary>Three members and their failures. The tests share one cluster, and each uses keys of its own.</summary>
 public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurCluster>, IAsyncLifetime
 {
-    private readonly OurCluster _cluster = cluster;
-
-    public async ValueTask InitializeAsync() => await _cluster.HealAsync();
+    public async ValueTask InitializeAsync() => await cluster.HealAsync();
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
@@ -31,7 +29,7 @@ public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurClust
     public async Task Etcdctl_sees_every_member()
     {
         var table = await EtcdctlAsync("endpoint", "status", "--cluster", "-w", "table");
-        for (var i = 0; i < 3; i++) Assert.Contains(_cluster.AddressOf(i), table, StringComparison.Ordinal);
+        for (var i = 0; i < 3; i++) Assert.Contains(cluster.AddressOf(i), table, StringComparison.Ordinal);
         Assert.Single(table.Split('\n'), line => line.Contains("|      true |", StringComparison.Ordinal));
         Assert.Equal(3, (await EtcdctlAsync("member", "list")).Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
         var hashes =
@@ -43,7 +41,7 @@ public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurClust
     [Fact]
     public async Task A_client_without_a_certificate_is_refused()
     {
-        var result = await Etcdctl.RunAsync([$"--endpoints={_cluster.Address}", $"--cacert={_cluster.CertificateFolder}/ca.crt",
+        var result = await Etcdctl.RunAsync([$"--endpoints={cluster.Address}", $"--cacert={cluster.CertificateFolder}/ca.crt",
             "--command-timeout=2s", "--dial-timeout=2s", "get", "x"]);
         Assert.NotEqual(0, result.ExitCode);
     }
@@ -52,13 +50,13 @@ public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurClust
     public async Task A_killed_leader_is_replaced_and_catches_up_when_it_returns()
     {
         await PutAsync(0, "before", "1");
-        var leader = await _cluster.LeaderAsync();
-        await _cluster.KillAsync(leader);
+        var leader = await cluster.LeaderAsync();
+        await cluster.KillAsync(leader);
         var other = (leader + 1) % 3;
-        await _cluster.WaitUntilWritableAsync(other);
+        await cluster.WaitUntilWritableAsync(other);
         await PutAsync(other, "during", "2");
-        _cluster.Start(leader);
-        await _cluster.WaitUntilWritableAsync(leader);
+        cluster.Start(leader);
+        await cluster.WaitUntilWritableAsync(leader);
         Assert.Equal(("1", "2"), (await GetAsync(leader, "before"), await GetAsync(leader, "during")));
     }
 
@@ -70,11 +68,11 @@ public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurClust
             for (var i = 0; i < 200; i++) await PutAsync(0, $"w{writer}", $"{i}");
         }));
         var written = (await Kv(0).RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("w0") })).Header.Revision;
-        for (var i = 0; i < 3; i++) await _cluster.KillAsync(i);
+        for (var i = 0; i < 3; i++) await cluster.KillAsync(i);
         // A member that finds no leader in five election timeouts answers from its own log. A busy machine needs more than the usual.
-        for (var i = 0; i < 3; i++) _cluster.Start(i, electionTimeout: "15000");
+        for (var i = 0; i < 3; i++) cluster.Start(i, electionTimeout: "15000");
         var first = await Task.WhenAll(Enumerable.Range(0, 3).Select(FirstRevisionAsync));
-        for (var i = 0; i < 3; i++) await _cluster.KillAsync(i);
+        for (var i = 0; i < 3; i++) await cluster.KillAsync(i);
         Assert.All(first,
             revision => Assert.True(revision >= written,
                 $"{written} had been written, the first answers were of {string.Join(", ", first)}"));
@@ -85,8 +83,8 @@ public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurClust
     {
         await PutAsync(2, "a", "1");
         Assert.Equal("1", await GetAsync(0, "a"));
-        await _cluster.KillAsync(1);
-        await _cluster.KillAsync(2);
+        await cluster.KillAsync(1);
+        await cluster.KillAsync(2);
         var e = await Assert.ThrowsAsync<RpcException>(async () =>
         {
             while (true) await Kv(0).PutAsync(Put("b", "2"), deadline: DateTime.UtcNow.AddMinutes(5));
@@ -95,22 +93,22 @@ public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurClust
         Assert.StartsWith("etcdserver: ", e.Status.Detail, StringComparison.Ordinal);
         var read = await Kv(0).RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("a"), Serializable = true });
         Assert.Equal("1", read.Kvs[0].Value.ToStringUtf8());
-        _cluster.Start(1);
-        await _cluster.WaitUntilWritableAsync(1);
+        cluster.Start(1);
+        await cluster.WaitUntilWritableAsync(1);
         Assert.Equal("1", await GetAsync(0, "a"));
     }
 
     [Fact]
-    public async Task A_snapshot_restores_into_a_new_cluster()
+    public async Task A_snapshot_restores_into_a_newcluster()
     {
         await PutAsync(0, "kept", "1");
         using var folder = new TemporaryFolder();
-        await Etcdctl.RunAsync([$"--endpoints={_cluster.Address}", .. _cluster.EtcdctlFlags, "snapshot", "save", folder["s.db"]]);
+        await Etcdctl.RunAsync([$"--endpoints={cluster.Address}", .. cluster.EtcdctlFlags, "snapshot", "save", folder["s.db"]]);
         var peer = $"http://127.0.0.1:{Ports.Take()}";
         var client = $"http://127.0.0.1:{Ports.Take()}";
         string[] identity = ["--name=r", $"--data-dir={folder["r"]}", $"--initial-cluster=r={peer}",
             $"--initial-advertise-peer-urls={peer}"];
-        (await _cluster.RunBinaryAsync(["snapshot", "restore", folder["s.db"], .. identity])).Require();
+        (await cluster.RunBinaryAsync(["snapshot", "restore", folder["s.db"], .. identity])).Require();
         await using var member = ChildProcess.Start(
             TestedPrograms.PathOf("mk-store"),
             [.. identity, "--listen-peer-urls", peer, "--listen-client-urls", client]);
@@ -140,7 +138,7 @@ public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurClust
     private async Task<long> FirstRevisionAsync(int member)
     {
         long revision = 0;
-        await _cluster.WaitUntilAsync(member, async () =>
+        await cluster.WaitUntilAsync(member, async () =>
             revision = (await Kv(member).RangeAsync(
                 new RangeRequest { Key = ByteString.CopyFromUtf8("w0"), Serializable = true })).Header.Revision);
         return revision;
@@ -148,9 +146,9 @@ public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurClust
 
     /// <summary>Retries like a client if the leader changes.</summary>
     private Task PutAsync(int member, string key, string value) =>
-        _cluster.WaitUntilAsync(member, () => Kv(member).PutAsync(Put(key, value), deadline: DateTime.UtcNow.AddSeconds(20)).ResponseAsync);
+        cluster.WaitUntilAsync(member, () => Kv(member).PutAsync(Put(key, value), deadline: DateTime.UtcNow.AddSeconds(20)).ResponseAsync);
 
-    private KV.KVClient Kv(int member) => new(_cluster.ChannelOf(member));
+    private KV.KVClient Kv(int member) => new(cluster.ChannelOf(member));
 
     private static PutRequest Put(string key, string value) =>
         new() { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(value) };
@@ -159,5 +157,5 @@ public sealed class OurClusterTests(OurCluster cluster) : IClassFixture<OurClust
         (await Kv(member).RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8(key) })).Kvs.FirstOrDefault()?.Value.ToStringUtf8();
 
     private async Task<string> EtcdctlAsync(params string[] arguments) =>
-        (await Etcdctl.RunAsync([$"--endpoints={_cluster.Address}", .. _cluster.EtcdctlFlags, .. arguments])).Require();
+        (await Etcdctl.RunAsync([$"--endpoints={cluster.Address}", .. cluster.EtcdctlFlags, .. arguments])).Require();
 }

@@ -56,7 +56,7 @@ internal sealed partial class ClusterStarter
     /// <summary>Proxies are started again in the new mode. They remove the rules of the old one when they have written their own.
     /// Kubelets are started again with their new share of the process IDs, or with the resolver. That does not restart their pods.
     /// </summary>
-    private Task StopOutdatedAsync(ClusterSpec saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
+    private Task<bool[]> StopOutdatedAsync(ClusterSpec saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
         .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode)
             || Component.Differs(p.Spec.Kind, saved, _spec)
             || (ClusterLayout.HasTenancy(p.Spec.Kind) && saved.MultiTenant != _spec.MultiTenant)

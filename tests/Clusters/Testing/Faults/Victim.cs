@@ -125,6 +125,7 @@ public abstract class FaultTest(BareCluster shared) : IAsyncLifetime
     public ValueTask DisposeAsync()
     {
         Victim.Dispose();
+        GC.SuppressFinalize(this);
         return ValueTask.CompletedTask;
     }
 }

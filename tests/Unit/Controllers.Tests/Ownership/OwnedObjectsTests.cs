@@ -45,6 +45,7 @@ public sealed partial class OwnedObjectsTests : IAsyncLifetime
         await _running;
         await _context.DisposeAsync();
         await _client.DisposeAsync();
+        _api.Dispose();
         _stop.Dispose();
     }
 

@@ -33,6 +33,7 @@ public abstract class DeviceCluster : IAsyncLifetime
         foreach (var stop in _stops) await stop();
         await Cluster.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
+        GC.SuppressFinalize(this);
     }
 
     protected static T Parse<T>(string yaml) => ApiJson.Deserialize<T>(YamlDocuments.ToJson(Encoding.UTF8.GetBytes(yaml)));
