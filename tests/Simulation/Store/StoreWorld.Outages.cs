@@ -38,6 +38,38 @@ internal sealed partial class StoreWorld
 
             CheckWritesResume(majority);
         }
+
+        if (Settings.Outages > 0)
+        {
+            CheckAlarmOfSlowMember();
+        }
+    }
+
+    /// <summary>A member that gets room again may be too slow to clear its own alarm.</summary>
+    private void CheckAlarmOfSlowMember()
+    {
+        foreach (SimMember member in Members)
+        {
+            member.Machine.Become(DiskSickness.NearlyFull);
+        }
+
+        RunFor(TimeToResume);
+        SimMember slow = Members.First(member => member != Leader);
+        SimMember[] others = [.. Members.Where(member => member != slow)];
+        slow.Machine.IsAlsoSlow = true;
+        for (int write = 0; write < SickSeconds; write++)
+        {
+            _ = Write(others[0]);
+            RunFor(Second);
+        }
+
+        foreach (SimMember member in Members)
+        {
+            member.Machine.Become(DiskSickness.None);
+        }
+
+        CheckWritesResume(others);
+        slow.Machine.IsAlsoSlow = false;
     }
 
     private void Disturb(SimMember member)

@@ -68,6 +68,9 @@ internal sealed class Machine
 
     public DiskSickness Sickness { get; private set; }
 
+    /// <summary>The disk is slow, whatever else it suffers.</summary>
+    public bool IsAlsoSlow { get; set; }
+
     /// <summary>An operation has failed since the process started, so the process may end.</summary>
     public bool HasFailedOperation { get; private set; }
 

@@ -218,7 +218,7 @@ internal sealed class SimMember
 
     private long DiskMicros()
     {
-        long slowness = Machine.Sickness == DiskSickness.Slow ? _world.Settings.SlowSyncMillis * 1000L : 0;
+        long slowness = Machine.IsAlsoSlow || Machine.Sickness == DiskSickness.Slow ? _world.Settings.SlowSyncMillis * 1000L : 0;
         return slowness + 200 + _world.Random.NextInt64((_world.Network.IsCalm ? 2 : _world.Settings.MaxDiskMillis) * 1000L);
     }
 
