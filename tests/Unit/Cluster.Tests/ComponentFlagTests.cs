@@ -64,6 +64,18 @@ public sealed class ComponentFlagTests : IDisposable
         Assert.Contains(reason, Assert.Throws<ClusterException>(() => Kubelet.WithFlags(Saved, [flag])).Message, StringComparison.Ordinal);
 
     [Theory]
+    [InlineData("--v=2", "--image-gc-high-threshold=70", true)]
+    [InlineData("--image-gc-high-threshold=60", "--image-gc-high-threshold=70", false)]
+    [InlineData("--v=2", "--v=4", false)]
+    public void A_flag_of_mk_is_named_when_the_user_first_replaces_it(string earlier, string given, bool isReplaced)
+    {
+        var wanted = TestKinds.Cluster(Kubelet.WithFlags(Saved, [given]), _paths, TimeProvider.System);
+        var change = new FlagChange(wanted, Kubelet.WithFlags(Saved, [earlier]), new Progress(TextWriter.Null, TimeProvider.System));
+
+        Assert.Equal(isReplaced ? ["--image-gc-high-threshold"] : [], change.Replaced(Kubelet).Select(flag => flag.Split('=')[0]));
+    }
+
+    [Theory]
     [InlineData(false, true, 2)]
     [InlineData(false, false, 1)]
     [InlineData(true, true, 1)]

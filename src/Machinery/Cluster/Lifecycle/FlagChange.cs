@@ -15,7 +15,7 @@ public sealed class FlagChange(LocalCluster wanted, ClusterSpec? saved, Progress
 
     private IEnumerable<Component> Changed => Component.All.Where(c => c.Differs(_previous, wanted.Spec));
 
-    /// <summary>Has each program parse its new flags. Changes nothing.</summary>
+    /// <summary>Has each program parse its new flags, and names the flags of mk that they replace. Changes nothing.</summary>
     /// <exception cref="ClusterException">A flag is unknown, a value has the wrong form, or the component does not run here.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)
     {
@@ -28,7 +28,19 @@ public sealed class FlagChange(LocalCluster wanted, ClusterSpec? saved, Progress
             if (parsed.ExitCode != 0)
                 throw new ClusterException($"{component.Option}: {parsed.Error.Split('\n')[0].Split("Error: ", 2)[^1]}\n"
                     + $"See '{process.Spec.FileName} --help' for the flags.");
+            foreach (var flag in Replaced(component))
+                progress.Line("!", "settings", $"{component.Option} replaces mk's own {flag}");
         }
+    }
+
+    /// <summary>The flags that mk has passed to the component so far, and that the user's new flags take the place of.</summary>
+    internal IEnumerable<string> Replaced(Component component)
+    {
+        var own = ArgumentsIn(wanted.Spec with { ComponentFlags = null });
+        return own.Intersect(ArgumentsIn(_previous)).Except(ArgumentsIn(wanted.Spec));
+
+        IEnumerable<string> ArgumentsIn(ClusterSpec spec) =>
+            wanted.Kind.PlanOf(spec).Processes(wanted.Paths).Where(p => p.Kind == component.Kind).SelectMany(p => p.Arguments);
     }
 
     /// <summary>Starts the wanted cluster. If that fails, one that existed is started as it was, and the error is thrown.</summary>
