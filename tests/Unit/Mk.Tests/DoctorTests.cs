@@ -147,8 +147,8 @@ public sealed partial class DoctorTests
         Finds("there is no backup that has been restored successfully", Healthy with { ProvenBackup = null });
         Finds("the newest backup is not in the bucket: access denied", Healthy with { UploadFailure = "access denied" });
         Finds("s3://b also has backups of cluster a: 3, the last from 2026-05-01 12:00:00Z",
-            Healthy with { OtherClusters = new([new("s3://b", "cluster a", 3, Now, RanAtSameTime: true)]) });
-        var recent = Healthy with { OtherClusters = new([new("s3://b", "cluster a", 3, Now.AddHours(-1), RanAtSameTime: false)]) };
+            Healthy with { OtherClusters = new([new("s3://b", 0xa, "cluster a", 3, Now, RanAtSameTime: true)]) });
+        var recent = Healthy with { OtherClusters = new([new("s3://b", 0xa, "cluster a", 3, Now.AddHours(-1), RanAtSameTime: false)]) };
         Assert.Equal("keep them", Assert.Single(DataChecks.BackupsAreOwn(recent)).Fix);
         Finds("the last proven backup is 10 hours old", Healthy with { ProvenBackup = Now.AddHours(-10) });
         Assert.Empty(Find(Stores(("diskSize", 100), ("diskFree", 31), ("quota", 100), ("size", 69), ("diskSeconds", 0.004))));

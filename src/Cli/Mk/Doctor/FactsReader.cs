@@ -1,5 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Joining;
@@ -36,15 +34,17 @@ internal static class FactsReader
         var starts = canTry && facts.Api is not null ? PodTrial.RunAsync(cluster, facts, time, cancellationToken) : null;
         var seesBackups = Environment.IsPrivilegedProcess && facts.Kind.HasNewestBackups(facts);
         var otherClusters = OtherClusters.ReadAsync(cluster, facts, time, cancellationToken);
+        var trials = canTry ? await new TrialReader(cluster, facts, isBrief: false, time).ReadAsync(cancellationToken) : null;
+        var backups = seesBackups ? OwnBackups.Read(cluster.Paths.Backups, await otherClusters) : null;
         return facts with
         {
-            Trials = canTry ? await new TrialReader(cluster, facts, isBrief: false, time).ReadAsync(cancellationToken) : null,
+            Trials = trials,
             Metrics = metrics is null ? null : await metrics,
             PodStarts = starts is null ? null : await starts,
             PodNetwork = await podNetwork,
             CpuLimits = MachineReader.CpuLimits(facts.Processes),
-            ProvenBackup = seesBackups ? ReadProvenBackup(cluster.Paths.Backups) : null,
-            UploadFailure = seesBackups ? ReadUploadFailure(cluster.Paths.Backups) : null,
+            ProvenBackup = backups?.LastProven,
+            UploadFailure = backups?.UploadFailure,
             Folders = facts.Kind.ReadVolumeFolders(cluster, facts),
             AreBackupsHidden = !seesBackups,
             OtherClusters = await otherClusters,
@@ -141,28 +141,4 @@ internal static class FactsReader
             && cluster.Spec.Machine!.HasPodNetwork
             ? await new PodNetworkTest(cluster, time).RunAsync(machines, cancellationToken)
             : null;
-
-    /// <summary>Beside each backup, the store keeps a record with the time of its last successful drill.</summary>
-    private static DateTimeOffset? ReadProvenBackup(string folder) => BackupRecords(folder)
-        .Where(r => r?["ProvenAt"] is not null && r["Failure"] is null)
-        .Max(r => (DateTimeOffset?)r!["TakenAt"]);
-
-    private static string? ReadUploadFailure(string folder) =>
-        (string?)BackupRecords(folder).MaxBy(r => (DateTimeOffset?)r?["TakenAt"])?["UploadFailure"];
-
-    private static IEnumerable<JsonNode?> BackupRecords(string folder) =>
-        !Directory.Exists(folder) ? [] : Directory.EnumerateFiles(folder, "*.db.json").Select(ReadRecord);
-
-    /// <summary>A damaged record proves nothing.</summary>
-    private static JsonNode? ReadRecord(string file)
-    {
-        try
-        {
-            return JsonNode.Parse(File.ReadAllText(file));
-        }
-        catch (Exception e) when (e is JsonException or IOException)
-        {
-            return null;
-        }
-    }
 }

@@ -8,7 +8,7 @@ namespace MiniKube.Cli.Mk.Doctor;
 
 /// <summary>The backups that another cluster has in a folder or a bucket.</summary>
 /// <param name="RanAtSameTime">It has taken a backup since this cluster started.</param>
-internal sealed record OtherCluster(string Place, string Name, int Backups, DateTimeOffset LastBackup, bool RanAtSameTime);
+internal sealed record OtherCluster(string Place, ulong Id, string Name, int Backups, DateTimeOffset LastBackup, bool RanAtSameTime);
 
 /// <summary>The clusters that share this one's places for backups.</summary>
 /// <param name="WhyUnknown">Null if the places have been read.</param>

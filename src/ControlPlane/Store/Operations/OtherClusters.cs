@@ -21,7 +21,7 @@ internal sealed record OtherClustersOptions
 
 /// <summary>The backups that another cluster has in one place.</summary>
 /// <param name="RanAtSameTime">It has taken a backup since the member's cluster started.</param>
-internal sealed record OtherCluster(string Place, string Name, int Backups, DateTimeOffset LastBackup, bool RanAtSameTime);
+internal sealed record OtherCluster(string Place, ulong Id, string Name, int Backups, DateTimeOffset LastBackup, bool RanAtSameTime);
 
 /// <summary><c>mk-store other-clusters</c> prints, for <c>mk doctor</c>, the clusters that share a member's folder or bucket.</summary>
 internal static class OtherClusters
@@ -62,7 +62,7 @@ internal static class OtherClusters
                from cluster in BackedUpCluster.Of(place.Value)
                where cluster.Id != own
                let last = cluster.Newest.TakenAt
-               select new OtherCluster(place.Key, cluster.Name, cluster.Backups.Count, last, last > startedAt),
+               select new OtherCluster(place.Key, cluster.Id, cluster.Name, cluster.Backups.Count, last, last > startedAt),
         ];
     }
 
