@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.Machinery.Hosting;
 
@@ -21,7 +21,7 @@ internal sealed class ProcessLifetime(string name, IHostApplicationLifetime appl
             PosixSignalRegistration.Create(PosixSignal.SIGQUIT, OnSignal),
         ];
         TaskScheduler.UnobservedTaskException += OnUnobserved;
-        HostingLog.Started(log, name, FlagBinder.Version, Environment.ProcessId);
+        HostingLog.Started(log, name, KubernetesVersion.Git, Environment.ProcessId);
         return Task.CompletedTask;
     }
 

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Release;
 using MiniKube.Machinery.Portability;
 using MiniKube.Testing.Host.Envtest;
 using MiniKube.Testing.Host.Rehearsing;
@@ -33,7 +34,7 @@ public static class Program
         ["kube-apiserver", .. var flags] => await EnvtestPrograms.RunApiServerAsync(flags),
         ["up", .. var flags] => await UpCommand.RunAsync(flags),
         ["rehearse"] => await RehearseCommand.RunAsync(),
-        ["--version"] => new FlagResult<object>(null, 0, $"mk-testing-host v{FlagBinder.Version}").Report(),
+        ["--version"] => new FlagResult<object>(null, 0, $"mk-testing-host {KubernetesVersion.Git}").Report(),
         _ => Usage.Print(isAsked: args is ["--help" or "-h"]),
     };
 }

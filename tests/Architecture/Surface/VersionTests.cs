@@ -43,8 +43,21 @@ public sealed partial class VersionTests
     public void Every_recorded_release_has_a_sample_of_its_stored_data() => LinkTests.AssertNone(
         Releases.Select(release => $"tests/Integration/Formats/testdata/format-{release[2]}.tar.gz").Where(f => !File.Exists(PathOf(f))));
 
+    /// <summary>The library references no other project, so it cannot use the constant.</summary>
+    [Fact]
+    public void The_probes_of_the_library_name_our_version_of_Kubernetes()
+    {
+        var minor = MinorConstant().Match(File.ReadAllText(PathOf("src/Machinery/Hosting/Release/KubernetesVersion.cs"))).Groups[1];
+        var library = File.ReadAllText(PathOf("src/Testing/Library/Local/Readiness.cs"));
+
+        Assert.Contains($"\"kube-probe/1.{minor}\"", library, StringComparison.Ordinal);
+    }
+
     private static string PathOf(string file) => Path.Combine(Repository.Root, file);
 
     [GeneratedRegex(@"^## (\S+)$", RegexOptions.Multiline)]
     private static partial Regex VersionHeading();
+
+    [GeneratedRegex(@"Minor = ""(\d+)""")]
+    private static partial Regex MinorConstant();
 }

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Formats;
+using MiniKube.Machinery.Hosting.Release;
 using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Cli.Mk.Rehearsing;
@@ -133,7 +134,8 @@ internal sealed class ClusterCopy(string source)
         if (_placements.Values.Count(node => node.Length > 0 && !_nodes.ContainsKey(node)) is > 0 and var astray)
             yield return $"Left out, because the copy lacks their nodes: {Report.Count(astray, "pod")}.";
         if (_unknownFields.Count == 0) yield break;
-        yield return $"Fields that Kubernetes 1.36 lacks are ignored: {string.Join(", ", _unknownFields.Take(MaxFieldsNamed))}"
+        yield return $"Fields that Kubernetes {KubernetesVersion.Short} lacks are ignored: "
+            + $"{string.Join(", ", _unknownFields.Take(MaxFieldsNamed))}"
             + (_unknownFields.Count > MaxFieldsNamed ? ", and more." : ".");
     }
 

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.ControlPlane.ApiServer.Configuration;
 
@@ -8,7 +9,7 @@ public sealed record FixedOptions
     private const string Help = "Only the default is supported.";
 
     [Flag("emulated-version", Help, Hidden = true)]
-    public string EmulatedVersion { get; init; } = "1.36";
+    public string EmulatedVersion { get; init; } = KubernetesVersion.Short;
 
     [Flag("enable-garbage-collector", Help, Hidden = true)]
     public bool EnableGarbageCollector { get; init; } = true;
@@ -42,7 +43,8 @@ public sealed record FixedOptions
     {
         string? supported = this switch
         {
-            { EmulatedVersion: not ("1.36" or "kube=1.36") } => "--emulated-version=1.36",
+            { EmulatedVersion: not (KubernetesVersion.Short or $"kube={KubernetesVersion.Short}") } =>
+                $"--emulated-version={KubernetesVersion.Short}",
             { EnableGarbageCollector: false } => "--enable-garbage-collector=true",
             { EnableLogsHandler: true } => "--enable-logs-handler=false",
             { EndpointReconcilerType: not "lease" } => "--endpoint-reconciler-type=lease",

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources;
 
@@ -48,7 +49,8 @@ internal sealed partial class ApiEnablement
 
     private static string? Problem(string key, bool isEnabled)
     {
-        string notServed = $"cannot enable {key.TrimStart('/')}, MiniKube serves only the stable APIs of Kubernetes 1.36";
+        string notServed =
+            $"cannot enable {key.TrimStart('/')}, MiniKube serves only the stable APIs of Kubernetes {KubernetesVersion.Short}";
         if (key is All or Stable)
             return null;
         if (key is "api/alpha" or "api/beta")

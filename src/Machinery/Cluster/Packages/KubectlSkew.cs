@@ -1,13 +1,14 @@
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
+using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.Machinery.Cluster.Packages;
 
 /// <summary>Kubernetes supports a kubectl within one minor version of the server. That of a distribution is often much older.</summary>
 internal static partial class KubectlSkew
 {
-    private static readonly Version Server = typeof(KubectlSkew).Assembly.GetName().Version!;
+    private static readonly Version Server = KubernetesVersion.Number;
 
     /// <summary>Returns a warning, or nothing if the version is supported or unknown.</summary>
     /// <param name="kubectl">Its path; null if there is none.</param>
@@ -21,9 +22,9 @@ internal static partial class KubectlSkew
             || Math.Abs(client.Minor - Server.Minor) <= 1) return [];
         return
         [
-            new(false, $"{kubectl} has version {client}, and the cluster {Server.ToString(2)}",
+            new(false, $"{kubectl} has version {client}, and the cluster {Server}",
                 "This exceeds the supported minor version skew of +/-1, so some commands may fail.",
-                $"install kubectl {Server.ToString(2)} (https://kubernetes.io/docs/tasks/tools/), or use `mk get`, `mk apply` and so on"),
+                $"install kubectl {Server} (https://kubernetes.io/docs/tasks/tools/), or use `mk get`, `mk apply` and so on"),
         ];
     }
 

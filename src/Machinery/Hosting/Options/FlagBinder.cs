@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
+using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.Machinery.Hosting.Options;
 
@@ -33,7 +33,7 @@ public static class FlagBinder
         {
             var given = new FlagCommandLine(component, flags, ownConfig).Parse(args);
             if (Asked(given, "help")) return new FlagResult<T>(null, 0, FlagHelp.Render(component, flags, envPrefix, ownConfig));
-            if (Asked(given, "version")) return new FlagResult<T>(null, 0, $"{component} v{Version}");
+            if (Asked(given, "version")) return new FlagResult<T>(null, 0, $"{component} {KubernetesVersion.Git}");
             if (Asked(given, FlagCommandLine.CheckFlags))
             {
                 foreach (var flag in flags.Where(f => given.ContainsKey(f.Name))) _ = FlagValue.Convert(flag, given[flag.Name]);
@@ -55,10 +55,6 @@ public static class FlagBinder
             return new FlagResult<T>(null, 1, $"Error: {e.Message}\nSee '{component} --help' for the flags.");
         }
     }
-
-    /// <summary>The release the build belongs to, without a leading v.</summary>
-    public static string Version { get; } =
-        typeof(FlagBinder).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "0.0.0";
 
     private static IReadOnlyList<string>? Texts(
         FlagDefinition flag, IReadOnlyDictionary<string, IReadOnlyList<string>> given, string? variable,

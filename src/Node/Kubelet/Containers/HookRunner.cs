@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Hosting.Release;
 using MiniKube.Node.Kubelet.Probes;
 
 namespace MiniKube.Node.Kubelet.Containers;
@@ -6,7 +7,7 @@ namespace MiniKube.Node.Kubelet.Containers;
 /// <summary>Runs lifecycle hooks.</summary>
 public sealed class HookRunner(Probers probers, TimeProvider time)
 {
-    private const string UserAgent = "kube-lifecycle/1.36";
+    private const string UserAgent = $"kube-lifecycle/{KubernetesVersion.Short}";
 
     /// <returns>
     /// Null when the hook went well, else what went wrong, whatever that was: a hook never keeps its container from ending.

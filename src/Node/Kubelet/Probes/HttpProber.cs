@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using MiniKube.Machinery.Hosting.Release;
 using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
 
@@ -25,7 +26,7 @@ public sealed class HttpProber : IProber, IDisposable
     }.WithoutRetries().WithLimitedHandshakes());
 
     public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken) =>
-        SendAsync(target, probe.HttpGet!, "kube-probe/1.36", timeout, cancellationToken);
+        SendAsync(target, probe.HttpGet!, $"kube-probe/{KubernetesVersion.Short}", timeout, cancellationToken);
 
     /// <summary>Also serves lifecycle hooks.</summary>
     public async Task<ProbeOutcome> SendAsync(ProbeTarget target, HTTPGetAction action, string userAgent, TimeSpan timeout,

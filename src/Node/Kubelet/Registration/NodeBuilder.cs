@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Release;
 using MiniKube.Node.Kubelet.Configuration;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Model;
@@ -10,7 +11,7 @@ namespace MiniKube.Node.Kubelet.Registration;
 public static class NodeBuilder
 {
     /// <summary>The release whose behaviour this kubelet has.</summary>
-    public const string Version = "v1.36.0";
+    public const string Version = KubernetesVersion.Git;
 
     public static IReadOnlyDictionary<string, Quantity> Capacity(KubeletSettings settings, MachineFacts facts)
     {

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Types.Coordination;
+using MiniKube.Machinery.Hosting.Release;
 using MiniKube.Node.Simulator.Behaviors;
 using MiniKube.Node.Simulator.Configuration;
 using MiniKube.Node.Simulator.Devices;
@@ -11,7 +12,7 @@ internal sealed class NodePlan(SimulatorOptions options)
 {
     public const string LeaseNamespace = "kube-node-lease";
 
-    private const string Version = "1.36.0", Linux = "linux", Architecture = "amd64";
+    private const string Version = $"{KubernetesVersion.Short}.0", Linux = "linux", Architecture = "amd64";
 
     private static readonly NodeCondition[] Healthy =
     [

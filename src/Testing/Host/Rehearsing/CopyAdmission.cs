@@ -11,6 +11,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.Testing.Host.Rehearsing;
 
@@ -150,7 +151,7 @@ internal sealed class CopyAdmission : IAdmissionGate
 
         var set = owner.Kind == "ReplicaSet" ? await FindReplicaSetAsync(c.Namespace, owner.Name, cancellationToken) : null;
         var workload = CopySnapshot.WorkloadOf(pod with { Metadata = pod.Metadata! with { Namespace = c.Namespace } }, set);
-        return new Refusal(workload, c.Namespace, owner, Refuser.Other, "the pod is not valid in Kubernetes 1.36");
+        return new Refusal(workload, c.Namespace, owner, Refuser.Other, $"the pod is not valid in Kubernetes {KubernetesVersion.Short}");
     }
 
     private async ValueTask<ReplicaSet?> FindReplicaSetAsync(string ns, string name, CancellationToken cancellationToken)

@@ -2,14 +2,13 @@ using System.CommandLine;
 using System.Reflection;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
 /// <summary><c>mk version</c> and <c>mk cluster-info</c>.</summary>
 public static class VersionCommand
 {
-    private static readonly Version Kubernetes = typeof(VersionCommand).Assembly.GetName().Version!;
-
     public static Command Build()
     {
         var client = new Option<bool>("--client") { Description = "show the client version only (no server required)" };
@@ -51,9 +50,9 @@ public static class VersionCommand
     /// <summary>The version of Kubernetes that this program implements, as kubectl reports its own.</summary>
     private static JsonObject Client() => new()
     {
-        ["major"] = $"{Kubernetes.Major}",
-        ["minor"] = $"{Kubernetes.Minor}",
-        ["gitVersion"] = $"v{Kubernetes.ToString(3)}",
+        ["major"] = KubernetesVersion.Major,
+        ["minor"] = KubernetesVersion.Minor,
+        ["gitVersion"] = KubernetesVersion.Git,
         ["gitCommit"] = Commit(),
         ["platform"] = $"linux/{System.Runtime.InteropServices.RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant()}",
     };

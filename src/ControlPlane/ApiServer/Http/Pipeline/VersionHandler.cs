@@ -4,26 +4,27 @@ using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.Machinery.Hosting.Metrics;
+using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
 /// <summary>GET /version.</summary>
 public sealed class VersionHandler : IPathHandler
 {
-    public const string GitVersion = BuildInfo.GitVersion;
+    public const string GitVersion = KubernetesVersion.Git;
 
     private readonly byte[] _body = ObjectJson.ToBytes(new JsonObject
     {
-        ["major"] = BuildInfo.Major,
-        ["minor"] = BuildInfo.Minor,
-        ["emulationMajor"] = BuildInfo.Major,
-        ["emulationMinor"] = BuildInfo.Minor,
+        ["major"] = KubernetesVersion.Major,
+        ["minor"] = KubernetesVersion.Minor,
+        ["emulationMajor"] = KubernetesVersion.Major,
+        ["emulationMinor"] = KubernetesVersion.Minor,
         ["minCompatibilityMajor"] = "1",
         ["minCompatibilityMinor"] = "35",
         ["gitVersion"] = GitVersion,
         ["gitCommit"] = BuildInfo.GitCommit,
         ["gitTreeState"] = "", // the build does not check for uncommitted changes
-        ["buildDate"] = BuildInfo.BuildDate,
+        ["buildDate"] = KubernetesVersion.ReleaseDate,
         ["goVersion"] = BuildInfo.Runtime,
         ["compiler"] = BuildInfo.Compiler,
         ["platform"] = BuildInfo.Platform,

@@ -1,0 +1,17 @@
+namespace MiniKube.Machinery.Hosting.Release;
+
+/// <summary>The release of Kubernetes that MiniKube implements.</summary>
+public static class KubernetesVersion
+{
+    public const string Major = "1";
+    public const string Minor = "36";
+    public const string ReleaseDate = "2026-04-22T00:00:00Z";
+
+    /// <summary>As in <c>--emulated-version</c> and in user agents.</summary>
+    public const string Short = $"{Major}.{Minor}";
+
+    /// <summary>As in <c>/version</c> and in the status of a Node.</summary>
+    public const string Git = $"v{Short}.0";
+
+    public static Version Number { get; } = Version.Parse(Short);
+}
