@@ -10,11 +10,16 @@ internal static class RangeReader
     /// <c>more</c> tells it to continue after the last key.</summary>
     public const long PageBytes = 8 * 1024 * 1024;
 
+    /// <summary>A chunk of a stream ends once its keys and values have this size.</summary>
+    private const long ChunkBytes = 1024 * 1024;
+
     /// <summary>
     /// Returns null and the response, or the error. <paramref name="valueLost"/> means that a compaction removed a value meanwhile, so the
     /// caller has to read again from a newer view.
     /// </summary>
-    public static StoreError? Read(MvccView view, RangeRequest request, out RangeResponse response, out bool valueLost)
+    /// <param name="isChunk">Reads only the first keys, in their own order, and does not count the others.</param>
+    public static StoreError? Read(MvccView view, RangeRequest request, out RangeResponse response, out bool valueLost,
+        bool isChunk = false)
     {
         response = new RangeResponse();
         valueLost = false;
@@ -22,6 +27,7 @@ internal static class RangeReader
         var range = KeyRange.Of(request.Key, request.RangeEnd);
         if (request.CountOnly) response.Count = Count(view, range, revision);
         else if (range.IsSingle) valueLost = !ReadOne(view, range, revision, request, response);
+        else if (isChunk) valueLost = !ReadChunk(view, range, revision, request, response);
         else if (RangeOrder.IsNeeded(request)) valueLost = !RangeOrder.Read(view, range, revision, request, response);
         else valueLost = !ReadInOrder(view, range, revision, request, response);
         return null;
@@ -65,6 +71,23 @@ internal static class RangeReader
 
         response.Count = count;
         response.More = count > limit;
+        return true;
+    }
+
+    private static bool ReadChunk(MvccView view, KeyRange range, long revision, RangeRequest request, RangeResponse response)
+    {
+        long bytes = 0;
+        var cursor = new KeyCursor(view.Root, range);
+        while (cursor.MoveNext())
+        {
+            if (!cursor.Current.TryVisibleAt(revision, out var version)) continue;
+            response.More = bytes >= ChunkBytes || (request.Limit > 0 && response.Count == request.Limit);
+            if (response.More) break;
+            if (!Add(view, cursor.Current, version, request, response)) return false;
+            response.Count++;
+            bytes += response.Kvs[^1].CalculateSize();
+        }
+
         return true;
     }
 

@@ -1,4 +1,5 @@
 using Etcdserverpb;
+using Google.Protobuf;
 using Grpc.Core;
 using MiniKube.ControlPlane.Store.Auth;
 using MiniKube.ControlPlane.Store.Mvcc;
@@ -10,44 +11,43 @@ namespace MiniKube.ControlPlane.Store.Services;
 /// <summary>etcd's KV service. Reads are linearizable unless the request is serializable. Writes go through the log.</summary>
 internal sealed class KvService(StoreNode node, Callers callers) : KV.KVBase
 {
-    private const int StreamPage = 500;
+    public override Task<RangeResponse> Range(RangeRequest request, ServerCallContext context) =>
+        ReadPermittedAsync(request, context, isChunk: false);
 
-    public override async Task<RangeResponse> Range(RangeRequest request, ServerCallContext context)
-    {
-        Require(RequestChecks.Check(request));
-        if (!request.Serializable) await node.BarrierAsync();
-        node.State.Counters.Read();
-        if (callers.IsOn)
-            return await ReadCheckedAsync(
-                context, (auth, caller) => Access.Range(auth, caller, request.Key, request.RangeEnd), () => Read(request));
-        var response = Read(request);
-        callers.RequireSame(decidedBy: null);
-        return response;
-    }
-
-    private RangeResponse Read(RangeRequest request) =>
-        node.Read((MvccView view, out RangeResponse response, out bool valueLost) =>
-        {
-            var refusal = RangeReader.Read(view, request, out response, out valueLost);
-            response.Header = node.Header(view.Revision);
-            return refusal;
-        });
-
-    /// <summary>Returns the result in pages. The last one contains the header, the count, and whether there are more keys.</summary>
+    /// <summary>Sends the range in chunks, all at the revision of the first. The last one has the header, the count, and whether there
+    /// are more keys.</summary>
     public override async Task RangeStream(
         RangeRequest request, IServerStreamWriter<RangeStreamResponse> responseStream, ServerCallContext context)
     {
-        var whole = await Range(request, context);
-        for (var i = 0; i + StreamPage < whole.Kvs.Count; i += StreamPage)
+        RequestChecks.RequireStreamable(request);
+        var chunk = await ReadPermittedAsync(request, context, isChunk: true);
+        var header = chunk.Header;
+        var rest = request.Clone();
+        rest.Revision = request.Revision > 0 ? request.Revision : header.Revision;
+
+        long sent = 0;
+        while (chunk.More)
         {
-            var page = new RangeResponse();
-            page.Kvs.AddRange(whole.Kvs.Skip(i).Take(StreamPage));
-            await responseStream.WriteAsync(new RangeStreamResponse { RangeResponse = page }, context.CancellationToken);
+            rest.Key = ByteString.CopyFrom([.. chunk.Kvs[^1].Key.Span, 0]);
+            if (sent + chunk.Kvs.Count == request.Limit)
+            {
+                rest.CountOnly = true;
+                chunk.Count += Read(rest, isChunk: false).Count;
+                break;
+            }
+
+            await SendAsync(new RangeResponse { Kvs = { chunk.Kvs } });
+            sent += chunk.Kvs.Count;
+            rest.Limit = Math.Max(request.Limit - sent, 0);
+            chunk = Read(rest, isChunk: true);
         }
 
-        var last = new RangeResponse { Header = whole.Header, Count = whole.Count, More = whole.More };
-        last.Kvs.AddRange(whole.Kvs.Skip((whole.Kvs.Count - 1) / StreamPage * StreamPage));
-        await responseStream.WriteAsync(new RangeStreamResponse { RangeResponse = last }, context.CancellationToken);
+        chunk.Header = header;
+        chunk.Count += sent;
+        await SendAsync(chunk);
+
+        Task SendAsync(RangeResponse response) =>
+            responseStream.WriteAsync(new RangeStreamResponse { RangeResponse = response }, context.CancellationToken);
     }
 
     public override async Task<PutResponse> Put(PutRequest request, ServerCallContext context)
@@ -86,6 +86,27 @@ internal sealed class KvService(StoreNode node, Callers callers) : KV.KVBase
         node.Sign(response.Header);
         return response;
     }
+
+    private async Task<RangeResponse> ReadPermittedAsync(RangeRequest request, ServerCallContext context, bool isChunk)
+    {
+        Require(RequestChecks.Check(request));
+        if (!request.Serializable) await node.BarrierAsync();
+        node.State.Counters.Read();
+        if (callers.IsOn)
+            return await ReadCheckedAsync(
+                context, (auth, caller) => Access.Range(auth, caller, request.Key, request.RangeEnd), () => Read(request, isChunk));
+        var response = Read(request, isChunk);
+        callers.RequireSame(decidedBy: null);
+        return response;
+    }
+
+    private RangeResponse Read(RangeRequest request, bool isChunk) =>
+        node.Read((MvccView view, out RangeResponse response, out bool valueLost) =>
+        {
+            var refusal = RangeReader.Read(view, request, out response, out valueLost, isChunk);
+            response.Header = node.Header(view.Revision);
+            return refusal;
+        });
 
     private async Task<TxnResponse> ReadTxnAsync(TxnRequest request, ServerCallContext context)
     {

@@ -1,4 +1,5 @@
 using Etcdserverpb;
+using Grpc.Core;
 using MiniKube.ControlPlane.Store.Mvcc;
 using static Etcdserverpb.RangeRequest.Types;
 using RequestCase = Etcdserverpb.RequestOp.RequestOneofCase;
@@ -12,6 +13,15 @@ internal static class RequestChecks
     {
         if (request.Key.IsEmpty) return StoreError.EmptyKey;
         return Enum.IsDefined(request.SortOrder) && Enum.IsDefined(request.SortTarget) ? null : StoreError.InvalidSortOption;
+    }
+
+    /// <exception cref="RpcException">The result cannot be read in chunks.</exception>
+    public static void RequireStreamable(RangeRequest request)
+    {
+        if (request is not ({ SortOrder: SortOrder.None } or { SortOrder: SortOrder.Ascend, SortTarget: SortTarget.Key }))
+            throw new RpcException(new Status(StatusCode.Unimplemented, "RangeStream does not support custom sort orders"));
+        if (request is not { MinModRevision: 0, MaxModRevision: 0, MinCreateRevision: 0, MaxCreateRevision: 0 })
+            throw new RpcException(new Status(StatusCode.Unimplemented, "RangeStream does not support revision filters"));
     }
 
     public static StoreError? Check(PutRequest request)
