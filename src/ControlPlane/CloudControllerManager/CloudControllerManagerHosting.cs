@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
@@ -14,6 +15,7 @@ public static class CloudControllerManagerHosting
         if (options.Validate() is { } problem) throw new FlagException(problem);
         return services.AddComponent(options.Process.Tracing, async (logs, stop) =>
         {
+            options.Process.Gates.Check(GateReader.CloudControllerManager, logs);
             var controllers = ControllerTable.For(options, await CloudProviders.OpenAsync(options, logs, stop));
             await new ControllerProcess("cloud-controller-manager", options.Process, controllers, logs).RunAsync(stop);
         });

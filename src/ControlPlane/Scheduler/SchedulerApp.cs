@@ -22,6 +22,7 @@ using MiniKube.Machinery.Api.Types.Policy;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.LeaderElection;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -34,6 +35,7 @@ public static class SchedulerApp
     /// <exception cref="KubeConfigException">The kubeconfig cannot be used.</exception>
     public static async Task RunAsync(SchedulerOptions flags, ILoggerFactory logs, CancellationToken cancellationToken)
     {
+        flags.Gates.Check(GateReader.Scheduler, logs);
         var time = TimeProvider.System;
         var log = logs.CreateLogger("Scheduler");
         var configuration = flags.Config is null ? new SchedulerConfiguration() : ConfigurationReader.Load(flags.Config);

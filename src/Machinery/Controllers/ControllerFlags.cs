@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Controllers.Policies;
 using MiniKube.Machinery.Controllers.Protections;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
@@ -40,6 +41,9 @@ public sealed record ControllerFlags
 
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
+
+    [FlagGroup]
+    public GateFlags Gates { get; init; } = new();
 
     [FlagGroup]
     public TracingFlags Tracing { get; init; } = new();

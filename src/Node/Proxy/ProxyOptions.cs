@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
@@ -84,6 +85,9 @@ public sealed record ProxyOptions
 
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
+
+    [FlagGroup]
+    public GateFlags Gates { get; init; } = new();
 
     [FlagGroup]
     public TracingFlags Tracing { get; init; } = new();

@@ -11,6 +11,7 @@ using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
@@ -175,12 +176,12 @@ public sealed record ApiServerOptions : IKubeletClientOptions, IValidationOption
         if (RequestTimeout == TimeSpan.Zero)
             throw new FlagException("--request-timeout must be greater than 0");
         TlsSettings.Parse(TlsMinVersion, TlsCipherSuites);
-        GateSettings.Read(FeatureGates);
+        GateSettings.Read(FeatureGates, GateReader.ApiServer);
         ApiEnablement.Parse(RuntimeConfig);
         Fixed.Check();
     }
 
     /// <summary>What the server logs about flags that are valid.</summary>
     internal IEnumerable<string> Warnings() =>
-        TlsSettings.Parse(TlsMinVersion, TlsCipherSuites).Warnings.Concat(GateSettings.Warnings(FeatureGates));
+        TlsSettings.Parse(TlsMinVersion, TlsCipherSuites).Warnings.Concat(GateSettings.Warnings(FeatureGates, GateReader.ApiServer));
 }

@@ -10,6 +10,7 @@ using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.ControlPlane.ApiServer.Tracing;
 using MiniKube.ControlPlane.ApiServer.Tuning;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Tracing;
 
@@ -37,7 +38,7 @@ public sealed class StorageParts : IDisposable
         Served = new ServedResources(Caches, BuiltIn);
         Leases = new LeasePool(Client, time);
         Space = options.HasGuards ? new StoreSpace(Client, Caches, time) : null;
-        var gated = new GatedFields(GateSettings.Read(options.FeatureGates));
+        var gated = new GatedFields(GateSettings.Read(options.FeatureGates, GateReader.ApiServer));
         Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time)
         {
             Extend = steps => ExtendWrites(gated.Extend(steps)),

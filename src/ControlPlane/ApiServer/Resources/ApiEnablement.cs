@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Release;
 

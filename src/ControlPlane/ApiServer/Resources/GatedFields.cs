@@ -1,7 +1,7 @@
-using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Storage;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources;
 
@@ -9,8 +9,8 @@ namespace MiniKube.ControlPlane.ApiServer.Resources;
 /// unless the stored object has it. Unlike Kubernetes, a gate that is not set leaves the field as the client has sent it.</summary>
 internal sealed class GatedFields(IReadOnlyDictionary<string, bool> gates)
 {
-    private readonly bool? _maxUnavailable = gates.TryGetValue(KnownGates.MaxUnavailableStatefulSet, out bool value) ? value : null;
-    private readonly bool? _volumeLimits = gates.TryGetValue(KnownGates.VolumeLimitScaling, out bool value) ? value : null;
+    private readonly bool? _maxUnavailable = gates.TryGetValue(GateTable.MaxUnavailableStatefulSet, out bool value) ? value : null;
+    private readonly bool? _volumeLimits = gates.TryGetValue(GateTable.VolumeLimitScaling, out bool value) ? value : null;
 
     /// <summary>Adds steps to those of a write, so that mutating admission sees the defaults, and cannot restore what is dropped.</summary>
     public IEnumerable<WriteStep> Extend(IEnumerable<WriteStep> steps) => (_maxUnavailable ?? _volumeLimits) is null

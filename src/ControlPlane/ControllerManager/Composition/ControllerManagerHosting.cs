@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ControllerManager.Tuning;
 using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
@@ -14,7 +15,10 @@ public static class ControllerManagerHosting
     {
         if (options.Validate() is { } problem) throw new FlagException(problem);
         return services.AddComponent(options.Process.Tracing, (logs, stop) =>
-            new ControllerProcess("kube-controller-manager", options.Process, ControllerTable.For(options), logs, KeptPods.Reader)
-                .RunAsync(stop));
+        {
+            options.Process.Gates.Check(GateReader.ControllerManager, logs);
+            return new ControllerProcess("kube-controller-manager", options.Process, ControllerTable.For(options), logs, KeptPods.Reader)
+                .RunAsync(stop);
+        });
     }
 }

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Queue;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
@@ -37,6 +38,9 @@ public sealed record SchedulerOptions
 
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
+
+    [FlagGroup]
+    public GateFlags Gates { get; init; } = new();
 
     [FlagGroup]
     public TracingFlags Tracing { get; init; } = new();

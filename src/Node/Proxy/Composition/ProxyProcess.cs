@@ -7,6 +7,7 @@ using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
@@ -26,6 +27,7 @@ internal static class ProxyProcess
 {
     public static async Task RunAsync(ProxyOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
     {
+        options.Gates.Check(GateReader.Proxy, logs);
         var log = logs.CreateLogger("proxy");
         var commands = await CommandsAsync(log, cancellationToken);
         if (options.Cleanup)

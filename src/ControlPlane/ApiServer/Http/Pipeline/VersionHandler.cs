@@ -19,8 +19,8 @@ public sealed class VersionHandler : IPathHandler
         ["minor"] = KubernetesVersion.Minor,
         ["emulationMajor"] = KubernetesVersion.Major,
         ["emulationMinor"] = KubernetesVersion.Minor,
-        ["minCompatibilityMajor"] = "1",
-        ["minCompatibilityMinor"] = "35",
+        ["minCompatibilityMajor"] = KubernetesVersion.Major,
+        ["minCompatibilityMinor"] = $"{KubernetesVersion.Number.Minor - 1}",
         ["gitVersion"] = GitVersion,
         ["gitCommit"] = BuildInfo.GitCommit,
         ["gitTreeState"] = "", // the build does not check for uncommitted changes
