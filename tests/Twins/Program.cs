@@ -1,6 +1,7 @@
 using MiniKube.Twins.Tests.Common;
 using MiniKube.Twins.Tests.Controllers;
 using MiniKube.Twins.Tests.Kubelet;
+using MiniKube.Twins.Tests.Release;
 using MiniKube.Twins.Tests.Scheduler;
 using Xunit.Runner.InProc.SystemConsole;
 
@@ -12,5 +13,6 @@ return await CommandInputs.RunAsync(() => args switch
     ["scheduler", .. var rest] => CompareSchedulerCommand.RunAsync(rest),
     ["controllers", .. var rest] => CompareControllersCommand.RunAsync(rest),
     ["kubelet", .. var rest] => CompareKubeletCommand.RunAsync(rest),
-    _ => throw new InputException("the first argument must be scheduler, controllers or kubelet"),
+    ["release", .. var rest] => ReadReleaseCommand.RunAsync(rest),
+    _ => throw new InputException("the first argument must be scheduler, controllers, kubelet or release"),
 });

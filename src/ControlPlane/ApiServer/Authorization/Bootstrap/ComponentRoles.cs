@@ -11,7 +11,7 @@ internal static class ComponentRoles
         new("system:kube-scheduler", Rules.Of(
             Rules.Events,
             "create | coordination.k8s.io | leases",
-            "get update | coordination.k8s.io | leases | kube-scheduler",
+            "get list update watch | coordination.k8s.io | leases | kube-scheduler",
             $"{Rules.Read} | core | nodes",
             $"delete {Rules.Read} | core | pods",
             "create | core | bindings pods/binding",
