@@ -111,8 +111,10 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
 
     public List<Cri.RuntimeCondition> Conditions { get; } = [];
 
-    public Task<Cri.StatusResponse> StatusAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(new Cri.StatusResponse { RuntimeHandlers = { Handlers }, Status = new() { Conditions = { Conditions } } });
+    public Cri.RuntimeFeatures? Features { get; set; }
+
+    public Task<Cri.StatusResponse> StatusAsync(CancellationToken cancellationToken) => Task.FromResult(
+        new Cri.StatusResponse { RuntimeHandlers = { Handlers }, Features = Features, Status = new() { Conditions = { Conditions } } });
 
     public Task UpdatePodCidrAsync(string podCidr, CancellationToken cancellationToken) => Task.CompletedTask;
 

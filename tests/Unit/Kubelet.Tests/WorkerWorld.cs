@@ -158,9 +158,9 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
     public Task<Secret?> SecretAsync(Pod pod, string name, CancellationToken cancellationToken) =>
         ReadingSecret?.Invoke(cancellationToken) ?? Task.FromResult(Secret);
 
-    public ImagePuller NewPuller()
+    public ImagePuller NewPuller(ImageVerification? verification = null)
     {
-        var access = new ImageAccess(Path.Combine(_folder, "image-access"));
+        var access = new ImageAccess(Path.Combine(_folder, "image-access")) { Verification = verification ?? ImageVerification.Default };
         return new(Runtime, this, Doubling(), this, Time, new PullSlots(), access, new RuntimePulls(Runtime, access));
     }
 

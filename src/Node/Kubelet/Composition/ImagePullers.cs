@@ -19,7 +19,7 @@ internal static class ImagePullers
     public static ImagePuller New(KubeletParts parts, IReferencedObjects objects, TokenSource tokens, ImageCollector unused,
         ImageRepair? repair)
     {
-        var access = new ImageAccess(parts.Paths.ImageAccess);
+        var access = new ImageAccess(parts.Paths.ImageAccess) { Verification = parts.Settings.Pods.Verification };
         var backOff = new BackOff(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(5), parts.Time);
         var slots = parts.Settings.MultiTenant ? new PullSlots { Waits = new(parts.Events, parts.Time) } : null;
         var files = new DockerConfigFiles(DockerConfigFiles.StandardFiles(parts.Paths.Root), parts.Log);

@@ -129,6 +129,7 @@ public sealed class KubeletParts : IAsyncDisposable
         MemoryBytes = Amount.Units(NodeBuilder.Capacity(settings, facts)["memory"]),
         AppArmor = facts.AppArmor,
         MaxPids = pids.OnePod,
+        CpuPeriod = (long)settings.Pods.CpuQuotaPeriod.TotalMicroseconds,
         Sandbox = new SandboxDefaults(
             settings.LogRoot, settings.CgroupRoot, settings.ClusterDns, settings.ClusterDomain, ResolverConfig.Empty,
             settings.CgroupDriver)

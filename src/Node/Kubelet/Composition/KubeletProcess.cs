@@ -104,7 +104,10 @@ public sealed class KubeletProcess : IAsyncDisposable
 
     private async Task ShutDownAsync(CancellationTokenSource kubelet, ShutdownLeftovers leftovers, CancellationToken cancellationToken)
     {
-        var shutdown = new NodeShutdown(_pods.Manager, _parts.Settings.ShutdownGrace, _parts.Settings.ShutdownCriticalGrace, _parts.Time);
+        var shutdown = new NodeShutdown(_pods.Manager, _parts.Settings.ShutdownGrace, _parts.Settings.ShutdownCriticalGrace, _parts.Time)
+        {
+            ByPriority = _parts.Settings.Pods.ShutdownPeriods,
+        };
         await shutdown.RunAsync(_pods.Agent, _pods.Status, leftovers, _parts.Log, cancellationToken);
         await kubelet.CancelAsync();
     }

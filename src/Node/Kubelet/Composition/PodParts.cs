@@ -227,7 +227,7 @@ internal sealed class PodParts : IAsyncDisposable
             Prober = probers,
             Probes = probes,
             Metrics = new PodMetrics(_parts.Metrics),
-            CrashBackOff = new BackOff(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(5), time),
+            CrashBackOff = new BackOff(_parts.Settings.Pods.FirstRestartPeriod, _parts.Settings.Pods.MaxRestartPeriod, time),
             Status = Status,
             Events = events,
             Node = _parts.Node,

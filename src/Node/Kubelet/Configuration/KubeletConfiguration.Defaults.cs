@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace MiniKube.Node.Kubelet.Configuration;
 
 public sealed partial class KubeletConfiguration
@@ -23,7 +25,9 @@ public sealed partial class KubeletConfiguration
         {
             if (!Defaultable.TryGetValue(name, out var flag))
                 throw new FormatException($"--default-flags cannot name {name}, only {string.Join(", ", Defaultable.Keys)}");
-            if (!Unset.Contains($"{_root[flag.Field]}")) flags = flag.Remove(flags);
+            var isReplaced = flag.Field.StartsWith("shutdownGracePeriod", StringComparison.Ordinal)
+                && _root[ShutdownByPriority] is JsonArray { Count: > 0 };
+            if (isReplaced || !Unset.Contains($"{_root[flag.Field]}")) flags = flag.Remove(flags);
         }
         return flags;
     }

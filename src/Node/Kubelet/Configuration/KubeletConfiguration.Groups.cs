@@ -1,10 +1,15 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
 using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Model;
 
 namespace MiniKube.Node.Kubelet.Configuration;
 
-/// <summary>Reads the fields for resources and for hardening.</summary>
+/// <summary>Reads the fields for resources, hardening and pods.</summary>
 public sealed partial class KubeletConfiguration
 {
+    private const string ShutdownByPriority = "shutdownGracePeriodByPodPriority";
+
     private ResourceFlags Complete(ResourceFlags flags) => flags with
     {
         KubeReserved = Or(flags.KubeReserved, Pairs("kubeReserved", '=')),
@@ -34,6 +39,28 @@ public sealed partial class KubeletConfiguration
         EventQps = Or(flags.EventQps, Number("eventRecordQPS")),
         EventBurst = Or(flags.EventBurst, Number("eventBurst")),
     };
+
+    private PodFlags Complete(PodFlags flags) => flags with
+    {
+        CpuQuotaPeriod = Or(flags.CpuQuotaPeriod, Span("cpuCFSQuotaPeriod")),
+        MaxRestartPeriod = Span("crashLoopBackOff.maxContainerRestartPeriod"),
+        ShutdownPeriods = Find<JsonArray>(ShutdownByPriority, "a list")?.Select(ShutdownPeriodOf).ToList(),
+        VerificationPolicy = Text("imagePullCredentialsVerificationPolicy"),
+        VerificationAllowlist = List("preloadedImagesVerificationAllowlist"),
+    };
+
+    private static ShutdownPeriod ShutdownPeriodOf(JsonNode? item)
+    {
+        const string Priority = "priority", Seconds = "shutdownGracePeriodSeconds";
+        if (item is not JsonObject fields || fields.Any(field => field.Key is not (Priority or Seconds)))
+            throw new FormatException($"an item of {ShutdownByPriority} must have only the fields {Priority} and {Seconds}");
+
+        return new ShutdownPeriod(NumberOf(Priority), TimeSpan.FromSeconds(Math.Max(NumberOf(Seconds), 0)));
+
+        int NumberOf(string name) => int.TryParse($"{fields[name] ?? 0}", CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw Wrong($"{ShutdownByPriority}.{name}", $"{fields[name]}", "a number");
+    }
 
     /// <summary>Of two thresholds for one signal, the later one counts. As in Kubernetes, the flag is never merged with the defaults.
     /// </summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Formats;
+using MiniKube.Node.Kubelet.Model;
 using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Configuration;
@@ -55,6 +56,7 @@ public sealed partial class KubeletConfiguration
         ("tracing.samplingRatePerMillion", s.TraceExport?.SamplingRatePerMillion),
         .. ResourceFields(s),
         .. HardeningFields(s.Hardening),
+        .. PodFields(s.Pods),
     ];
 
     private static (string Path, JsonNode? Value)[] ResourceFields(KubeletSettings s) =>
@@ -87,6 +89,18 @@ public sealed partial class KubeletConfiguration
         ("eventRecordQPS", s.EventQps),
         ("eventBurst", s.EventBurst),
     ];
+
+    private static (string Path, JsonNode? Value)[] PodFields(PodSettings s) =>
+    [
+        ("cpuCFSQuotaPeriod", GoDuration.Format(s.CpuQuotaPeriod)),
+        ("crashLoopBackOff.maxContainerRestartPeriod", GoDuration.Format(s.MaxRestartPeriod)),
+        ("imagePullCredentialsVerificationPolicy", s.Verification.Policy),
+        ("preloadedImagesVerificationAllowlist", Strings(s.Verification.Allowlist)),
+        (ShutdownByPriority, s.ShutdownPeriods.Count == 0 ? null : new JsonArray([.. s.ShutdownPeriods.Select(ItemOf)])),
+    ];
+
+    private static JsonObject ItemOf(ShutdownPeriod period) =>
+        new() { ["priority"] = period.Priority, ["shutdownGracePeriodSeconds"] = (long)period.Grace.TotalSeconds };
 
     private static JsonArray? Strings(IReadOnlyList<string> items) =>
         items.Count == 0 ? null : new JsonArray([.. items.Select(item => (JsonNode)item)]);

@@ -87,6 +87,8 @@ public sealed partial class KubeletConfiguration
             EvictionHard = Or(flags.EvictionHard, HardThresholds()),
             Resources = Complete(flags.Resources),
             Hardening = Complete(flags.Hardening),
+            Pods = Complete(flags.Pods),
+            Gates = flags.Gates with { Settings = [.. Pairs("featureGates", '=') ?? [], .. flags.Gates.Settings] },
             TraceExport = Or(flags.TraceExport, Tracing()),
         };
         return Unread(_root, "").ToList() is { Count: > 0 } problems ? throw new FormatException(string.Join("; ", problems)) : options;

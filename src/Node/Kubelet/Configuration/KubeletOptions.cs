@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 
@@ -10,6 +11,9 @@ public sealed record KubeletOptions
     public LoggingFlags Logging { get; init; } = new();
 
     [FlagGroup]
+    public GateFlags Gates { get; init; } = new();
+
+    [FlagGroup]
     public TracingFlags Tracing { get; init; } = new();
 
     [FlagGroup]
@@ -20,6 +24,9 @@ public sealed record KubeletOptions
 
     [FlagGroup]
     public HardeningFlags Hardening { get; init; } = new();
+
+    [FlagGroup]
+    public PodFlags Pods { get; init; } = new();
 
     /// <summary>The field <c>tracing</c> of the file, which has no flag.</summary>
     public TraceExport? TraceExport { get; init; }
@@ -148,7 +155,8 @@ public sealed record KubeletOptions
     [Flag("pod-manifest-path", "Directory with the manifests of static pods, or a single manifest.")]
     public string? PodManifestPath { get; init; }
 
-    [Flag("cgroup-driver", "Driver that the kubelet uses to manipulate cgroups on the host: cgroupfs or systemd, as in the runtime.")]
+    [Flag("cgroup-driver",
+        "Driver that the kubelet uses to manipulate cgroups on the host: cgroupfs or systemd. A runtime that reports its own overrides it.")]
     public string? CgroupDriver { get; init; }
 
     [Flag("cgroup-root", "The root cgroup of pods.")]

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tracing;
 using MiniKube.Node.Kubelet.Containers;
@@ -117,6 +118,11 @@ public sealed record KubeletSettings
 
     public HardeningSettings Hardening { get; init; } = new();
 
+    public PodSettings Pods { get; init; } = new();
+
+    /// <summary>The values of <c>--feature-gates</c>, after those of the file.</summary>
+    public GateFlags Gates { get; init; } = new();
+
     public long LogMaxBytes { get; init; }
 
     public int LogMaxFiles { get; init; }
@@ -136,6 +142,9 @@ public sealed record KubeletSettings
         if (settings.Hardening.ProtectsKernelDefaults) KernelDefaults.Require();
         if (settings.ResolvConf is not ("" or DefaultResolvConf) && !File.Exists(settings.ResolvConf))
             throw new FlagException($"--resolv-conf: {settings.ResolvConf} does not exist");
+        if (settings.Pods.ShutdownPeriods.Count > 0 && settings.ShutdownGrace > TimeSpan.Zero)
+            throw new FlagException(
+                "invalid configuration: Cannot specify both shutdownGracePeriodByPodPriority and shutdownGracePeriod at the same time");
         return settings.ShutdownCriticalGrace <= settings.ShutdownGrace && settings.ShutdownCriticalGrace >= TimeSpan.Zero
             ? settings
             : throw new FlagException("shutdownGracePeriodCriticalPods must be between 0 and shutdownGracePeriod");
@@ -206,6 +215,8 @@ public sealed record KubeletSettings
             Images = flags.Resources.ToImagePolicy(),
             Reserved = flags.Resources.ToReservations(),
             Hardening = flags.Hardening.ToSettings(),
+            Pods = flags.Pods.ToSettings(),
+            Gates = flags.Gates,
             LogMaxBytes = NodeFlags.Bytes("container-log-max-size", flags.ContainerLogMaxSize ?? "10Mi"),
             LogMaxFiles = flags.ContainerLogMaxFiles ?? 5,
             ShutdownGrace = flags.ShutdownGracePeriod ?? TimeSpan.Zero,

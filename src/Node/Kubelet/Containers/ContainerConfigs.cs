@@ -40,6 +40,9 @@ public sealed record ContainerInputs
 
     public bool CanLimitSwap { get; init; }
 
+    /// <summary>The period of CPU limits, in microseconds.</summary>
+    public long CpuPeriod { get; init; } = CgroupLimits.DefaultCpuPeriod;
+
     /// <summary>The folder of the seccomp profiles that pods can name.</summary>
     public string SeccompProfiles { get; init; } = "/var/lib/kubelet/seccomp";
 
@@ -74,7 +77,8 @@ public static class ContainerConfigs
             Tty = container.Tty == true,
             Linux = new Cri.LinuxContainerConfig
             {
-                Resources = CgroupLimits.ForContainer(pod, container, inputs.NodeMemoryBytes, inputs.HasCgroupV2, inputs.CanLimitSwap),
+                Resources = CgroupLimits.ForContainer(pod, container, inputs.NodeMemoryBytes, inputs.HasCgroupV2, inputs.CanLimitSwap,
+                    inputs.CpuPeriod),
                 SecurityContext = SecurityContexts.Build(pod, container, inputs.ImageUser, inputs.SeccompProfiles, inputs.Users,
                     inputs.SeccompDefault),
             },

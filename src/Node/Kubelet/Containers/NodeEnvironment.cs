@@ -1,4 +1,5 @@
 using MiniKube.Node.Kubelet.Model;
+using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Containers;
 
@@ -25,6 +26,9 @@ public sealed record NodeEnvironment
     public bool HasCgroupV2 { get; init; }
 
     public bool CanLimitSwap { get; init; }
+
+    /// <summary>The period of CPU limits, in microseconds.</summary>
+    public long CpuPeriod { get; init; } = CgroupLimits.DefaultCpuPeriod;
 
     /// <summary>The node's own /etc/hosts.</summary>
     public string HostsFile { get; init; } = "/etc/hosts";

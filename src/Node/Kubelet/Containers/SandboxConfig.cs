@@ -117,6 +117,7 @@ public static class SandboxConfig
             linux.SecurityContext.RunAsGroup = new Cri.Int64Value { Value = group };
         if (context?.FsGroup is { } fsGroup) linux.SecurityContext.SupplementalGroups.Add(fsGroup);
         linux.SecurityContext.SupplementalGroups.AddRange(context?.SupplementalGroups ?? []);
+        linux.SecurityContext.SupplementalGroupsPolicy = SecurityContexts.GroupsPolicy(context);
         linux.SecurityContext.SelinuxOptions = SecurityContexts.Labels(context?.SeLinuxOptions);
         foreach (var sysctl in context?.Sysctls ?? []) linux.Sysctls[SysctlAllowlist.Normalize(sysctl.Name)] = sysctl.Value;
         return linux;

@@ -34,6 +34,7 @@ public static class SecurityContexts
         VerifyNonRoot(pod, container, own?.RunAsNonRoot ?? podContext?.RunAsNonRoot, own?.RunAsUser ?? podContext?.RunAsUser, image);
         if (podContext?.FsGroup is { } fsGroup) result.SupplementalGroups.Add(fsGroup);
         result.SupplementalGroups.AddRange(podContext?.SupplementalGroups ?? []);
+        result.SupplementalGroupsPolicy = GroupsPolicy(podContext);
         if (own?.ProcMount != "Unmasked" && own?.Privileged != true)
         {
             result.MaskedPaths.AddRange(Masked);
@@ -60,6 +61,10 @@ public static class SecurityContexts
             _ => new Cri.SecurityProfile { ProfileType = Cri.SecurityProfile.Types.ProfileType.Unconfined },
         };
     }
+
+    /// <summary>With <c>Strict</c>, the user does not get the groups that the image's /etc/group gives it.</summary>
+    public static Cri.SupplementalGroupsPolicy GroupsPolicy(PodSecurityContext? pod) =>
+        pod?.SupplementalGroupsPolicy == "Strict" ? Cri.SupplementalGroupsPolicy.Strict : Cri.SupplementalGroupsPolicy.Merge;
 
     /// <summary>The SELinux label of processes; null leaves it to the runtime.</summary>
     public static Cri.SELinuxOption? Labels(SELinuxOptions? options) => options is null ? null : new Cri.SELinuxOption

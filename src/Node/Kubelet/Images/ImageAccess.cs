@@ -13,8 +13,14 @@ public sealed class ImageAccess(string folder)
 {
     private const int MaxLines = 1000;
     private const string ImagePrefix = "image ";
+
+    /// <summary>Tells an image that was pulled without credentials from a preloaded one. Written only if the policy needs that.</summary>
+    private const string Everybody = "everybody";
+
     private static readonly TimeSpan MinimumAge = TimeSpan.FromHours(1);
     private readonly Lock _gate = new();
+
+    public ImageVerification Verification { get; init; } = ImageVerification.Default;
 
     /// <summary>Where <see cref="RuntimePulls"/> saves the pulls in progress.</summary>
     public string PullFolder => Path.Combine(folder, "pulls");
@@ -23,7 +29,8 @@ public sealed class ImageAccess(string folder)
     /// </param>
     public async Task<bool> AllowsAsync(Pod pod, ImageName name, string id, Func<Task<IReadOnlyList<Cri.AuthConfig>>> credentials)
     {
-        if (Read(name, id) is not { } known || known.Contains(LineOf(pod))) return true;
+        if (Read(name, id) is not { } known) return !Verification.IncludesPreloaded;
+        if (known.Contains(Everybody) || known.Contains(LineOf(pod))) return true;
         if ((await credentials()).Select(c => LineOf(c)).FirstOrDefault(c => known.Contains(c)) is not { } line) return false;
         Add(name, id, line, LineOf(pod)); // both are the newest again
         return true;
@@ -34,6 +41,7 @@ public sealed class ImageAccess(string folder)
     public void Pulled(Pod pod, ImageName name, string id, Cri.AuthConfig? credentials)
     {
         if (credentials is not null) Add(name, id, LineOf(credentials), LineOf(pod));
+        else if (Verification.IncludesPreloaded) Add(name, id, Everybody);
         else if (Read(name, id) is not null) File.Delete(FileOf(name, id));
     }
 

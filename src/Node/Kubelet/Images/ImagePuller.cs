@@ -49,8 +49,7 @@ public sealed class ImagePuller(
         var policy = container.ImagePullPolicy is { Length: > 0 } p ? p : name.IsLatest ? "Always" : "IfNotPresent";
         var secrets = await SecretsAsync(pod, cancellationToken);
         var image = await FindAsync(subject, name, cancellationToken);
-        if (image is not null && policy != "Always" && await pulls.IsRecordedAsync(image, cancellationToken)
-            && await access.AllowsAsync(pod, name, image.Id, () => ProofsAsync(pod, name, secrets, cancellationToken)))
+        if (image is not null && policy != "Always" && (access.Verification.Exempts(text) || await MayUseAsync(image)))
         {
             events.Event(subject, "Normal", "Pulled",
                 $"Container image \"{text}\" already present on machine and can be accessed by the pod");
@@ -64,6 +63,9 @@ public sealed class ImagePuller(
             throw new StartException("ErrImageNeverPull", missing);
         }
         return await PullAsync(new PullAttempt(pod, name, null, sandbox), subject, text, secrets, cancellationToken);
+
+        async Task<bool> MayUseAsync(Cri.Image present) => await pulls.IsRecordedAsync(present, cancellationToken)
+            && await access.AllowsAsync(pod, name, present.Id, () => ProofsAsync(pod, name, secrets, cancellationToken));
     }
 
     private StartException Invalid(IKubeObject subject, string text)

@@ -26,7 +26,7 @@ public static class PodAdmission
         if (UnderPressure(pod, node) is { } pressure) return pressure;
         if (SysctlAllowlist.FindForbidden(pod.Spec, unsafeSysctls ?? []) is { } sysctl)
             return Rejected("SysctlForbidden", "forbidden sysctl: " + sysctl);
-        if (Unsupported(pod) is { } unsupported) return unsupported;
+        if (Unsupported(pod, node) is { } unsupported) return unsupported;
         // A rejection is final, and any user can fill a node while one of its static pods is being replaced.
         if (StaticManifest.IsStatic(pod)) others = [.. others.Where(StaticManifest.IsStatic)];
         var shortages = Shortages(pod, others, allocatable, node).ToList();
@@ -83,7 +83,7 @@ public static class PodAdmission
     }
 
     /// <summary>What the node could only ignore.</summary>
-    private static PodFailure? Unsupported(Pod pod)
+    private static PodFailure? Unsupported(Pod pod, KubeNode? node)
     {
         var spec = pod.Spec;
         if (pod.Labels.GetValueOrDefault("kubernetes.io/os", "linux") != "linux")
@@ -91,7 +91,9 @@ public static class PodAdmission
                 "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label");
         if (spec?.Os?.Name is { Length: > 0 } and not "linux")
             return Rejected("PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS");
-        if (spec?.SecurityContext?.SupplementalGroupsPolicy == "Strict")
+        // While the Node has not reported on its runtime, the pod's worker asks the runtime itself.
+        var lacksStrictGroups = node?.Status is { NodeInfo: not null } status && status.Features?.SupplementalGroupsPolicy != true;
+        if (spec?.SecurityContext?.SupplementalGroupsPolicy == "Strict" && lacksStrictGroups)
             return Rejected("SupplementalGroupsPolicyNotSupported", "SupplementalGroupsPolicy=Strict is not supported in this node");
         return null;
     }

@@ -161,7 +161,7 @@ public sealed partial class NodeAgent(
         var isRecent = time.GetSteadyNow() - _reported < ReportEvery;
         if (!NodeConditions.Differ(conditions, before) && _conditions.Count > 0 && isRecent && !ServerDisagrees()
             && _volumes.SequenceEqual(volumesInUse()) && _handlers.SequenceEqual(readiness.Handlers)
-            && _node?.Status?.NodeInfo?.ContainerRuntimeVersion == readiness.Version)
+            && _node?.Status?.NodeInfo?.ContainerRuntimeVersion == readiness.Version && _node.Status.Features == readiness.Features)
             return _ready == true;
         // A new node that still waits for its network has not stopped being ready, so that is no Event.
         var isNews = flipped && (_ready == true || before.Any(c => c is { Type: "Ready", Status: "True" }));
@@ -191,6 +191,7 @@ public sealed partial class NodeAgent(
             return new RuntimeReadiness($"container runtime is down: {e.Message}", _node?.Status?.NodeInfo?.ContainerRuntimeVersion ?? "")
             {
                 Handlers = _handlers,
+                Features = _node?.Status?.Features,
             };
         }
     }
@@ -201,13 +202,18 @@ public sealed partial class NodeAgent(
         try
         {
             if (readiness.Problem is null || _images.Count == 0) _images = await ImagesAsync(cancellationToken);
-            var report = NodeBuilder.Status(settings, facts, readiness.Version, conditions, _images);
-            var status = JsonNode.Parse(ApiJson.Serialize(report with { RuntimeHandlers = readiness.Handlers }))!;
+            var report = NodeBuilder.Status(settings, facts, readiness.Version, conditions, _images) with
+            {
+                RuntimeHandlers = readiness.Handlers,
+                Features = readiness.Features,
+            };
+            var status = JsonNode.Parse(ApiJson.Serialize(report))!;
             var volumes = BeginVolumeReport();
             // As a patch, null removes the list of an earlier report.
             status["volumesInUse"] = volumes.Count > 0 ? new JsonArray([.. volumes.Select(v => JsonValue.Create(v))]) : null;
             AddExtendedResources(status);
             if (readiness.Handlers.Count == 0) status["runtimeHandlers"] = null;
+            if (readiness.Features is null) status["features"] = null;
             // Addresses are merged by their type, but a dual-stack node has two of the type InternalIP.
             status["addresses"]!.AsArray().Add((JsonNode)new JsonObject { ["$patch"] = "replace" });
             // Other nodes route to the pods of this one through the address of an earlier report.

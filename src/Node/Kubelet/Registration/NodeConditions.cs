@@ -9,6 +9,9 @@ public sealed record RuntimeReadiness(string? Problem, string Version)
     /// <summary>The runtime handlers, sorted by name. Old runtimes report none.</summary>
     public IReadOnlyList<NodeRuntimeHandler> Handlers { get; init; } = [];
 
+    /// <summary>Null if the runtime is too old to report its features.</summary>
+    public NodeFeatures? Features { get; init; }
+
     /// <summary>Pure: reads the CRI's status.</summary>
     public static RuntimeReadiness From(Cri.StatusResponse status, Cri.VersionResponse version)
     {
@@ -28,6 +31,7 @@ public sealed record RuntimeReadiness(string? Problem, string Version)
             $"{version.RuntimeName}://{version.RuntimeVersion}")
         {
             Handlers = [.. status.RuntimeHandlers.OrderBy(h => h.Name, StringComparer.Ordinal).Select(Handler)],
+            Features = status.Features is { } features ? new() { SupplementalGroupsPolicy = features.SupplementalGroupsPolicy } : null,
         };
     }
 

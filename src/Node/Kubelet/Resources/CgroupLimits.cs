@@ -4,15 +4,18 @@ namespace MiniKube.Node.Kubelet.Resources;
 
 /// <summary>What is written into a pod's cgroup; null leaves the kernel's default.</summary>
 /// <param name="CpuShares">Relative weight, 2 to 262144, 1024 per CPU.</param>
-/// <param name="CpuQuotaMicroseconds">CPU time per 100 ms period.</param>
+/// <param name="CpuQuotaMicroseconds">CPU time in each <see cref="CpuPeriod"/>.</param>
 /// <param name="MemoryBytes">Hard memory limit.</param>
 /// <param name="Pids">Largest number of processes.</param>
 public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, long? MemoryBytes, long? Pids = null)
 {
-    public const long CpuPeriodMicroseconds = 100_000;
+    public const long DefaultCpuPeriod = 100_000;
 
     /// <summary>The kernel accepts quotas below 2^44 microseconds.</summary>
-    private const long LargestMilliCpu = (1L << 44) * 1000 / CpuPeriodMicroseconds;
+    private const long MaxQuota = (1L << 44) - 1;
+
+    /// <summary>In microseconds.</summary>
+    public long CpuPeriod { get; init; } = DefaultCpuPeriod;
 
     /// <summary>A pod gets no pages of a size that is not listed.</summary>
     public HugePages HugePages { get; init; } = HugePages.None;
@@ -20,12 +23,12 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
     public static long SharesFor(long milliCpu) => milliCpu <= 0 ? 2 : Math.Clamp(milliCpu * 1024 / 1000, 2, 262_144);
 
     /// <summary>Quota for a CPU limit, within the range that the kernel accepts (from 1 ms); zero means unlimited.</summary>
-    public static long QuotaFor(long milliCpu) =>
-        milliCpu <= 0 ? 0 : Math.Max(Math.Min(milliCpu, LargestMilliCpu) * CpuPeriodMicroseconds / 1000, 1000);
+    public static long QuotaFor(long milliCpu, long period = DefaultCpuPeriod) =>
+        milliCpu <= 0 ? 0 : Math.Max(Math.Min(milliCpu, MaxQuota * 1000 / period) * period / 1000, 1000);
 
     /// <summary>The limits of a whole pod: a limit exists only if the pod itself or every container has one.</summary>
     /// <param name="pids">The limit of the node for the processes and threads of a pod.</param>
-    public static CgroupLimits ForPod(Pod pod, long? pids = null)
+    public static CgroupLimits ForPod(Pod pod, long? pids = null, long cpuPeriod = DefaultCpuPeriod)
     {
         var spec = pod.Spec ?? new PodSpec();
         var requests = PodResources.Requests(pod);
@@ -35,8 +38,10 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
         var cpuLimit = Amount.Milli(limits, "cpu") ?? 0;
         var cpuRequest = Amount.Milli(requests, "cpu") ?? cpuLimit;
         var memory = Amount.Units(limits, "memory");
-        return new CgroupLimits(SharesFor(cpuRequest), cpuLimit > 0 ? QuotaFor(cpuLimit) : null, memory > 0 ? memory : null, pids)
+        long? quota = cpuLimit > 0 ? QuotaFor(cpuLimit, cpuPeriod) : null;
+        return new CgroupLimits(SharesFor(cpuRequest), quota, memory > 0 ? memory : null, pids)
         {
+            CpuPeriod = cpuPeriod,
             HugePages = HugePages.In(requests),
         };
     }
@@ -49,15 +54,15 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
 
     /// <summary>The CRI form of a container's requests and limits.</summary>
     public static Cri.LinuxContainerResources ForContainer(Pod pod, Container container, long nodeMemoryBytes, bool hasCgroupV2 = false,
-        bool canLimitSwap = false)
+        bool canLimitSwap = false, long cpuPeriod = DefaultCpuPeriod)
     {
         var limits = InheritedLimits.Effective(pod, container).Limits;
         var cpuLimit = Amount.Milli(limits, "cpu") ?? 0;
         var cpuRequest = Amount.Milli(container.Resources?.Requests, "cpu") ?? cpuLimit;
         var resources = new Cri.LinuxContainerResources
         {
-            CpuPeriod = CpuPeriodMicroseconds,
-            CpuQuota = QuotaFor(cpuLimit),
+            CpuPeriod = cpuPeriod,
+            CpuQuota = QuotaFor(cpuLimit, cpuPeriod),
             CpuShares = SharesFor(cpuRequest),
             MemoryLimitInBytes = Amount.Units(limits, "memory") ?? 0,
             OomScoreAdj = OomScore.Of(pod, container, nodeMemoryBytes),

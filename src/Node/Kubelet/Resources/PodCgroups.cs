@@ -182,7 +182,10 @@ public sealed partial class PodCgroups(string mountPoint = "/sys/fs/cgroup") : I
     {
         var cpu = Controller("cpu", "cpu,cpuacct");
         Write(cpu + path, "cpu.shares", limits.CpuShares);
-        Write(cpu + path, "cpu.cfs_period_us", CgroupLimits.CpuPeriodMicroseconds);
+        // The kernel refuses a longer period beside the old quota, because the pod would get less than its containers.
+        if (Number(Lines(Path.Combine(cpu + path, "cpu.cfs_period_us")).FirstOrDefault()) < limits.CpuPeriod)
+            Write(cpu + path, "cpu.cfs_quota_us", -1);
+        Write(cpu + path, "cpu.cfs_period_us", limits.CpuPeriod);
         Write(cpu + path, "cpu.cfs_quota_us", limits.CpuQuotaMicroseconds ?? -1);
         if (limits.Pids is { } pids) Write(Controller("pids") + path, "pids.max", pids);
     }
@@ -192,7 +195,7 @@ public sealed partial class PodCgroups(string mountPoint = "/sys/fs/cgroup") : I
         EnableControllers(path, "+cpu", "+memory", "+pids");
         Write(mountPoint + path, "cpu.weight", WeightFor(limits));
         WriteText(mountPoint + path, "cpu.max",
-            $"{limits.CpuQuotaMicroseconds?.ToString(CultureInfo.InvariantCulture) ?? "max"} {CgroupLimits.CpuPeriodMicroseconds}");
+            $"{limits.CpuQuotaMicroseconds?.ToString(CultureInfo.InvariantCulture) ?? "max"} {limits.CpuPeriod}");
         if (limits.Pids is { } pids) Write(mountPoint + path, "pids.max", pids);
     }
 

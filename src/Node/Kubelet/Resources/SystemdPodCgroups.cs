@@ -75,11 +75,7 @@ public sealed class SystemdPodCgroups(PodCgroups files, ISlices slices, ILogger 
     private static string PathOf(string name) => CgroupDriver.Systemd.PathOf(name);
 
     /// <summary>systemd saves a quota in whole percent of a CPU, and cgroup v1 refuses one below that of a container.</summary>
-    private static ulong QuotaPerSecond(long quota)
-    {
-        const long Percent = CgroupLimits.CpuPeriodMicroseconds / 100;
-        return (ulong)((quota + Percent - 1) / Percent * 10_000);
-    }
+    private static ulong QuotaPerSecond(long quota, long period) => (ulong)(((quota * 100) + period - 1) / period * 10_000);
 
     private IEnumerable<string> Namespaces(string cgroupRoot) =>
         StepsBelow(CgroupPath.Kubepods(cgroupRoot)).Where(CgroupPath.IsNamespace).Select(ns => $"{CgroupPath.Kubepods(cgroupRoot)}/{ns}");
@@ -91,8 +87,9 @@ public sealed class SystemdPodCgroups(PodCgroups files, ISlices slices, ILogger 
         var properties = new Dictionary<string, ulong>(StringComparer.Ordinal)
         {
             [WeightProperty] = (ulong)files.WeightFor(limits),
-            ["CPUQuotaPerSecUSec"] = limits.CpuQuotaMicroseconds is { } quota ? QuotaPerSecond(quota) : Infinity,
+            ["CPUQuotaPerSecUSec"] = limits.CpuQuotaMicroseconds is { } quota ? QuotaPerSecond(quota, limits.CpuPeriod) : Infinity,
         };
+        if (limits.CpuPeriod != CgroupLimits.DefaultCpuPeriod) properties["CPUQuotaPeriodUSec"] = (ulong)limits.CpuPeriod;
         if (limits.MemoryBytes is { } bytes) properties["MemoryMax"] = (ulong)bytes;
         if (limits.Pids is { } pids) properties["TasksMax"] = (ulong)pids;
         return properties;

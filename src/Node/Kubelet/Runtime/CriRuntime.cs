@@ -30,6 +30,20 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time, p
     public Task<Cri.StatusResponse> StatusAsync(CancellationToken cancellationToken) =>
         Call(_runtime.StatusAsync(new Cri.StatusRequest(), Options(cancellationToken)), cancellationToken);
 
+    /// <returns>Null if the runtime does not say, as containerd before 2.0.</returns>
+    internal async Task<Cri.CgroupDriver?> CgroupDriverAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var call = _runtime.RuntimeConfigAsync(new Cri.RuntimeConfigRequest(), Options(cancellationToken));
+            return (await Call(call, cancellationToken)).Linux?.CgroupDriver;
+        }
+        catch (RuntimeException e) when (e.Code == "Unimplemented")
+        {
+            return null;
+        }
+    }
+
     /// <returns>The JSON in the verbose status; null if the runtime has none.</returns>
     public async Task<string?> ConfigurationAsync(CancellationToken cancellationToken) =>
         (await Call(_runtime.StatusAsync(new Cri.StatusRequest { Verbose = true }, Options(cancellationToken)), cancellationToken))

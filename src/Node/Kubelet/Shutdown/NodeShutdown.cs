@@ -19,6 +19,9 @@ public sealed class NodeShutdown(PodManager pods, TimeSpan grace, TimeSpan criti
     /// <summary>For each step that waits for somebody else: the controller manager, the runtime, the API server.</summary>
     private static readonly TimeSpan Allowance = TimeSpan.FromSeconds(10);
 
+    /// <summary>If there are any, they replace the two periods of the constructor. Pods with a lower priority end first.</summary>
+    public IReadOnlyList<ShutdownPeriod> ByPriority { get; init; } = [];
+
     /// <summary>Returns when the signal has come, and the pods have ended.</summary>
     internal async Task RunAsync(NodeAgent agent, StatusManager statuses, ShutdownLeftovers leftovers, ILogger log,
         CancellationToken cancellationToken)
@@ -32,7 +35,7 @@ public sealed class NodeShutdown(PodManager pods, TimeSpan grace, TimeSpan criti
         using PosixSignalRegistration none = ListenFor(PodsKept.None), some = ListenFor(PodsKept.Irreplaceable),
             all = ListenFor(PodsKept.All);
         var kept = await signalled.Task.WaitAsync(cancellationToken);
-        log.ShuttingDown(grace.TotalSeconds);
+        log.ShuttingDown(Stages().Sum(stage => stage.Grace.TotalSeconds));
         if (kept != PodsKept.None) leftovers.Expect();
         // A node that keeps its pods stays ready. Its taint would be hours old at the next boot, and evict them at once.
         if (kept != PodsKept.All)
@@ -50,8 +53,21 @@ public sealed class NodeShutdown(PodManager pods, TimeSpan grace, TimeSpan criti
     {
         pods.RefuseNew(new PodFailure(ShutdownPlan.Rejected, "Pod was rejected as the node is shutting down."),
             pod => ShutdownPlan.Waits(pod, kept));
-        await EndAsync(pod => !EvictionPlan.IsCritical(pod), kept, grace - criticalGrace, cancellationToken);
-        await EndAsync(EvictionPlan.IsCritical, kept, criticalGrace, cancellationToken);
+        foreach (var (includes, limit) in Stages()) await EndAsync(includes, kept, limit, cancellationToken);
+    }
+
+    private IEnumerable<(Func<Pod, bool> Includes, TimeSpan Grace)> Stages()
+    {
+        if (ByPriority.Count == 0)
+        {
+            yield return (pod => !EvictionPlan.IsCritical(pod), grace - criticalGrace);
+            yield return (EvictionPlan.IsCritical, criticalGrace);
+        }
+
+        foreach (var period in ByPriority.OrderBy(period => period.Priority))
+        {
+            yield return (pod => ShutdownPeriod.Of(pod, ByPriority) == period, period.Grace);
+        }
     }
 
     private async Task EndAsync(Func<Pod, bool> includes, PodsKept kept, TimeSpan limit, CancellationToken cancellationToken)

@@ -54,6 +54,22 @@ public sealed class RegistrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_node_reports_the_features_of_its_runtime()
+    {
+        _world.Runtime.Features = new() { SupplementalGroupsPolicy = true };
+        await using var client = _api.Client("kubelet");
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var agent = AgentWithDisk(client);
+
+        var running = agent.RunAsync(stop.Token);
+        while (agent.Node?.Status?.NodeInfo is null) await Task.Delay(10, stop.Token);
+        await stop.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+        Assert.True(agent.Node.Status.Features?.SupplementalGroupsPolicy);
+    }
+
+    [Fact]
     public async Task Only_the_healthy_devices_of_a_plugin_are_allocatable()
     {
         _devices.Add(new DeviceCount("a.b/gpu", 4, 3));

@@ -194,8 +194,6 @@ public sealed class ResourcesTests
         var confined = Pod(Container("a") with { SecurityContext = profile });
         Assert.Equal("AppArmor", PodAdmission.Check(confined, [], allocatable, null)?.Reason);
         Assert.Null(PodAdmission.Check(confined, [], allocatable, null, appArmor: true));
-        var strict = Pod().With(s => s with { SecurityContext = new PodSecurityContext { SupplementalGroupsPolicy = "Strict" } });
-        Assert.Equal("SupplementalGroupsPolicyNotSupported", PodAdmission.Check(strict, [], allocatable, null)?.Reason);
         var claiming = Pod().With(s => s with { ResourceClaims = [new PodResourceClaim { Name = "gpu" }] });
         Assert.Null(PodAdmission.Check(claiming, [], allocatable, null));
     }

@@ -70,6 +70,17 @@ public sealed class SystemdDriverTests : ISlices, IDisposable
     }
 
     [Fact]
+    public void A_slice_gets_a_CPU_period_that_is_not_the_default()
+    {
+        _cgroups.Ensure(First, Limited);
+        _calls.Clear();
+
+        _cgroups.Ensure(First, Limited with { CpuPeriod = 10_000, CpuQuotaMicroseconds = 5050 });
+
+        Assert.Equal([$"change {Namespace}-podu_1.slice CPUQuotaPeriodUSec=10000"], _calls);
+    }
+
+    [Fact]
     public void A_restarted_kubelet_finds_measures_and_removes_the_slices()
     {
         _cgroups.Ensure(First, Limited);

@@ -36,6 +36,31 @@ public sealed class NodeShutdownTests
     }
 
     [Fact]
+    public async Task With_periods_by_priority_the_lowest_pods_end_first()
+    {
+        await using var world = new WorkerWorld();
+        await RunKubeletAsync(world, async (pods, stop) =>
+        {
+            foreach (var (name, priority) in new[] { ("high", 5000), ("middle", 100), ("below", -5) })
+            {
+                pods.Apply(Named(name, priority));
+                await world.SeeAsync(s => s.ContainerStatuses?[0] is { State.Running: not null } running && running.Name == name);
+            }
+
+            ShutdownPeriod[] periods =
+                [new(1000, TimeSpan.FromSeconds(30)), new(0, TimeSpan.FromSeconds(10)), new(100, TimeSpan.FromSeconds(20))];
+            var ended = new NodeShutdown(pods, TimeSpan.Zero, TimeSpan.Zero, world.Time) { ByPriority = periods }
+                .EndPodsAsync(PodsKept.None, stop);
+            await world.HearAsync("Normal Killing: Stopping container below");
+            while (await Task.WhenAny(ended, Task.Delay(5, stop)) != ended) world.Time.Advance(0.2);
+            await world.SeeAsync(s => s.ContainerStatuses?[0] is { Name: "high", State.Terminated: not null });
+        });
+
+        Assert.Equal(["stop below 10", "stop middle 20", "stop high 30"], world.Runtime.Calls
+            .Where(call => call.StartsWith("stop ", StringComparison.Ordinal) && !call.Contains("sandbox", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task A_kept_pod_that_exits_with_0_on_its_signal_has_not_succeeded_and_runs_again_after_the_boot()
     {
         await using var world = new WorkerWorld();
