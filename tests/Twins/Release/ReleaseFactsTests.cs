@@ -24,7 +24,7 @@ public sealed class ReleaseFactsTests
     private static readonly IReadOnlyList<ResourceType> Served = new ResourceMap(ResourceTable.All).Types;
 
     [Fact]
-    public void The_facts_are_those_of_our_version() => Assert.Equal($"version {KubernetesVersion.Short}", Facts[0]);
+    public void The_facts_are_those_of_our_version() => Assert.Equal($"version {KubernetesVersion.Release}", Facts[0]);
 
     [Fact]
     public void The_resources_are_those_of_Kubernetes()

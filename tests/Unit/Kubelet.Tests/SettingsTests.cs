@@ -73,7 +73,7 @@ public sealed class SettingsTests
     [Theory]
     [InlineData("cpuManagerPolicy: static", "cpuManagerPolicy must be none")]
     [InlineData("authentication: {anonymous: {enabled: true}}", "authentication.anonymous.enabled must be false")]
-    [InlineData("maxPod: 5\ntopologyManagerPolicyOptions: {A: b}", "maxPod is not supported; topologyManagerPolicyOptions.A is not supported")]
+    [InlineData("maxPod: 5\nqosReserved: {A: b}", "maxPod is not supported; qosReserved.A is not supported")]
     [InlineData("clusterDNS: 10.96.0.10", "clusterDNS must be a list")]
     [InlineData("tracing: {endpoint: nowhere}", "tracing.endpoint: Invalid value: \"nowhere\": must be HOST:PORT or dns:///HOST:PORT")]
     [InlineData("tracing: {rate: 1}", "tracing.rate is not supported")]

@@ -16,7 +16,7 @@ internal sealed record OwnBackups(DateTimeOffset? LastProven, string? UploadFail
         var records = files.Select(ReadRecord).OfType<JsonObject>().ToList();
         records.RemoveAll(record => foreign.Contains((ulong?)record["ClusterId"]));
         var proven = records.Where(record => record["ProvenAt"] is not null && record["Failure"] is null);
-        return new OwnBackups(proven.Max(TakenAt), (string?)records.MaxBy(TakenAt)?["UploadFailure"]);
+        return new OwnBackups(proven.Max(TakenAt), (string?)records.MaxBy(TakenAt)?[nameof(UploadFailure)]);
     }
 
     private static DateTimeOffset? TakenAt(JsonObject record) => (DateTimeOffset?)record["TakenAt"];

@@ -134,7 +134,7 @@ internal sealed class ClusterCopy(string source)
         if (_placements.Values.Count(node => node.Length > 0 && !_nodes.ContainsKey(node)) is > 0 and var astray)
             yield return $"Left out, because the copy lacks their nodes: {Report.Count(astray, "pod")}.";
         if (_unknownFields.Count == 0) yield break;
-        yield return $"Fields that Kubernetes {KubernetesVersion.Short} lacks are ignored: "
+        yield return $"Fields that Kubernetes {KubernetesVersion.Release} lacks are ignored: "
             + $"{string.Join(", ", _unknownFields.Take(MaxFieldsNamed))}"
             + (_unknownFields.Count > MaxFieldsNamed ? ", and more." : ".");
     }

@@ -50,7 +50,7 @@ internal sealed partial class ApiEnablement
     private static string? Problem(string key, bool isEnabled)
     {
         string notServed =
-            $"cannot enable {key.TrimStart('/')}, MiniKube serves only the stable APIs of Kubernetes {KubernetesVersion.Short}";
+            $"cannot enable {key.TrimStart('/')}, MiniKube serves only the stable APIs of Kubernetes {KubernetesVersion.Release}";
         if (key is All or Stable)
             return null;
         if (key is "api/alpha" or "api/beta")

@@ -8,10 +8,10 @@ public static class KubernetesVersion
     public const string ReleaseDate = "2026-04-22T00:00:00Z";
 
     /// <summary>As in <c>--emulated-version</c> and in user agents.</summary>
-    public const string Short = $"{Major}.{Minor}";
+    public const string Release = $"{Major}.{Minor}";
 
     /// <summary>As in <c>/version</c> and in the status of a Node.</summary>
-    public const string Git = $"v{Short}.0";
+    public const string Git = $"v{Release}.0";
 
-    public static Version Number { get; } = Version.Parse(Short);
+    public static Version Number { get; } = Version.Parse(Release);
 }

@@ -156,7 +156,7 @@ public sealed record KubeletOptions
     public string? PodManifestPath { get; init; }
 
     [Flag("cgroup-driver",
-        "Driver that the kubelet uses to manipulate cgroups on the host: cgroupfs or systemd. A runtime that reports its own overrides it.")]
+        "Driver that the kubelet uses to manipulate cgroups: cgroupfs or systemd. A runtime that reports its driver overrides this.")]
     public string? CgroupDriver { get; init; }
 
     [Flag("cgroup-root", "The root cgroup of pods.")]

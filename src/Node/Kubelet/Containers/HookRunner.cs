@@ -7,7 +7,7 @@ namespace MiniKube.Node.Kubelet.Containers;
 /// <summary>Runs lifecycle hooks.</summary>
 public sealed class HookRunner(Probers probers, TimeProvider time)
 {
-    private const string UserAgent = $"kube-lifecycle/{KubernetesVersion.Short}";
+    private const string UserAgent = $"kube-lifecycle/{KubernetesVersion.Release}";
 
     /// <returns>
     /// Null when the hook went well, else what went wrong, whatever that was: a hook never keeps its container from ending.

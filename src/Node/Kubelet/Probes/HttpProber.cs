@@ -26,7 +26,7 @@ public sealed class HttpProber : IProber, IDisposable
     }.WithoutRetries().WithLimitedHandshakes());
 
     public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken) =>
-        SendAsync(target, probe.HttpGet!, $"kube-probe/{KubernetesVersion.Short}", timeout, cancellationToken);
+        SendAsync(target, probe.HttpGet!, $"kube-probe/{KubernetesVersion.Release}", timeout, cancellationToken);
 
     /// <summary>Also serves lifecycle hooks.</summary>
     public async Task<ProbeOutcome> SendAsync(ProbeTarget target, HTTPGetAction action, string userAgent, TimeSpan timeout,

@@ -12,7 +12,7 @@ internal sealed class NodePlan(SimulatorOptions options)
 {
     public const string LeaseNamespace = "kube-node-lease";
 
-    private const string Version = $"{KubernetesVersion.Short}.0", Linux = "linux", Architecture = "amd64";
+    private const string Version = $"{KubernetesVersion.Release}.0", Linux = "linux", Architecture = "amd64";
 
     private static readonly NodeCondition[] Healthy =
     [

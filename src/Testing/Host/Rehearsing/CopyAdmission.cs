@@ -151,7 +151,7 @@ internal sealed class CopyAdmission : IAdmissionGate
 
         var set = owner.Kind == "ReplicaSet" ? await FindReplicaSetAsync(c.Namespace, owner.Name, cancellationToken) : null;
         var workload = CopySnapshot.WorkloadOf(pod with { Metadata = pod.Metadata! with { Namespace = c.Namespace } }, set);
-        return new Refusal(workload, c.Namespace, owner, Refuser.Other, $"the pod is not valid in Kubernetes {KubernetesVersion.Short}");
+        return new Refusal(workload, c.Namespace, owner, Refuser.Other, $"the pod is not valid in Kubernetes {KubernetesVersion.Release}");
     }
 
     private async ValueTask<ReplicaSet?> FindReplicaSetAsync(string ns, string name, CancellationToken cancellationToken)
