@@ -27,6 +27,9 @@ public abstract class KeyedController(ControllerContext context, string name, in
     private Action? _resync;
     private OwnWrites? _ownWrites;
 
+    /// <summary>Whether the controller has finished with every key, apart from those that it has delayed.</summary>
+    public bool IsIdle => Queue.IsIdle;
+
     protected KubeClient Client { get; } = context.ClientFor(name);
 
     protected IEventRecorder Events { get; } = context.EventsFor(EventSources.Of(name));

@@ -50,6 +50,15 @@ public sealed class WorkQueue<TKey>
     /// <summary>The number of keys that are ready, without delayed ones.</summary>
     public int Count => _order.Count;
 
+    /// <summary>Whether no key is ready, and no worker has one.</summary>
+    public bool IsIdle
+    {
+        get
+        {
+            lock (_gate) return _waiting.Count == 0 && _working.Count == 0;
+        }
+    }
+
     /// <summary>The label <c>name</c> of the <c>workqueue_</c> metrics, unique in the process. Without it, there are none.</summary>
     public string? Name
     {

@@ -239,6 +239,7 @@ public sealed class StaleEndpointsTests
     {
         await world.CreateAsync(new Service { Metadata = Named(marker), Spec = new ServiceSpec { Selector = App } });
         await world.UntilCachedAsync<Endpoints>(e => e.Name == marker);
+        await world.UntilIdleAsync("endpoints-controller");
     }
 
     private static ObjectMeta Named(string name) => new() { Namespace = "default", Name = name, Labels = App };

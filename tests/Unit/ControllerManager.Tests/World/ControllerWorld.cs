@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControlPlane.ControllerManager;
@@ -20,6 +21,7 @@ internal sealed class ControllerWorld : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly ControllerContext _context;
     private readonly Task _running;
+    private readonly ConcurrentDictionary<string, IController> _controllers = new(StringComparer.Ordinal);
     private readonly TaskCompletionSource _resumed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _addresses;
 
@@ -37,7 +39,7 @@ internal sealed class ControllerWorld : IAsyncDisposable
             time ?? TimeProvider.System, NullLoggerFactory.Instance)
         { Policy = options.Process.Policy };
         var controllers = ControllerTable.For(options).Where(e => options.Process.IsEnabled(e.Name))
-            .Select(e => e with { Create = c => e.Create(c) is { } controller ? new Paused(controller, _resumed.Task) : null });
+            .Select(e => e with { Create = c => e.Create(c) is { } made ? new Paused(_controllers[e.Name] = made, _resumed.Task) : null });
         _running = _context.RunAsync(controllers, _stop.Token);
     }
 
@@ -66,6 +68,20 @@ internal sealed class ControllerWorld : IAsyncDisposable
     {
         for (var i = 0; i < 6000 && !_context.Metrics.Render().Contains(series, StringComparison.Ordinal); i++) await Task.Delay(10);
         Assert.Contains(series, _context.Metrics.Render(), StringComparison.Ordinal);
+    }
+
+    /// <summary>Waits until no worker of the controller has a key. A later object does not show that, because another worker can have
+    /// reconciled it.</summary>
+    public async Task UntilIdleAsync(string name)
+    {
+        var controller = (KeyedController)_controllers[name];
+        for (var i = 0; i < 6000; i++)
+        {
+            if (controller.IsIdle) return;
+            await Task.Delay(10);
+        }
+
+        Assert.Fail($"{name} does not become idle");
     }
 
     /// <summary>Holds back the events of a resource. The first lists are awaited, because they would bypass the lag.</summary>
