@@ -3,18 +3,15 @@ using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Hosting.Tests;
 
-public sealed class InputTurnsTests : IAsyncLifetime
+/// <summary>Each test yields first. A turn belongs to a thread, and the test before it may have ended inside one.</summary>
+public sealed class InputTurnsTests
 {
     private readonly KeyedLocks _locks = new();
-
-    /// <summary>A turn belongs to a thread, and the test before this one may have ended inside one.</summary>
-    public async ValueTask InitializeAsync() => await Task.Yield();
-
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
     public async Task Input_waits_only_for_its_own_tenant()
     {
+        await Task.Yield();
         Task<int> waiting;
         using (await _locks.EnterAsync("busy", default))
         {
@@ -32,6 +29,7 @@ public sealed class InputTurnsTests : IAsyncLifetime
     [InlineData(100, true, false)]
     public async Task Only_the_end_of_a_connection_and_short_input_of_a_pooled_one_need_no_turn(int length, bool isPooled, bool isFree)
     {
+        await Task.Yield();
         Task<int> read;
         using (await _locks.EnterAsync("busy", default))
         {
@@ -44,6 +42,7 @@ public sealed class InputTurnsTests : IAsyncLifetime
     [Fact]
     public async Task The_wait_for_a_turn_can_be_canceled()
     {
+        await Task.Yield();
         using var busy = await _locks.EnterAsync("busy", default);
         using var abandoned = new CancellationTokenSource();
         var waiting = ReadAsync("busy", abandoned.Token);
