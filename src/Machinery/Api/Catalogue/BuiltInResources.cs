@@ -20,6 +20,7 @@ using MiniKube.Machinery.Api.Types.Policy;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Api.Types.Scheduling;
 using MiniKube.Machinery.Api.Types.Storage;
+using MiniKube.Machinery.Api.Types.StorageMigration;
 
 namespace MiniKube.Machinery.Api.Catalogue;
 
@@ -131,6 +132,8 @@ public static class BuiltInResources
         {
             Subresources = [new("approval"), SubresourceType.Status],
         },
+        Cluster<ClusterTrustBundle>("clustertrustbundles"),
+        Namespaced<PodCertificateRequest>("podcertificaterequests") with { Subresources = [SubresourceType.Status] },
 
         Namespaced<Lease>("leases"),
 
@@ -157,6 +160,7 @@ public static class BuiltInResources
         Namespaced<Role>("roles"),
 
         Cluster<DeviceClass>("deviceclasses"),
+        Cluster<DeviceTaintRule>("devicetaintrules") with { Subresources = [SubresourceType.Status] },
         Namespaced<ResourceClaim>("resourceclaims") with { Subresources = [SubresourceType.Status] },
         Namespaced<ResourceClaimTemplate>("resourceclaimtemplates"),
         Cluster<ResourceSlice>("resourceslices"),
@@ -164,11 +168,13 @@ public static class BuiltInResources
         Cluster<PriorityClass>("priorityclasses", "pc"),
 
         Cluster<CSIDriver>("csidrivers"),
-        Cluster<CSINode>("csinodes"),
+        Cluster<CSINode>("csinodes") with { Subresources = [SubresourceType.Status] },
         Namespaced<CSIStorageCapacity>("csistoragecapacities"),
         Cluster<StorageClass>("storageclasses", "sc"),
         Cluster<VolumeAttachment>("volumeattachments") with { Subresources = [SubresourceType.Status] },
         Cluster<VolumeAttributesClass>("volumeattributesclasses", "vac"),
+
+        Cluster<StorageVersionMigration>("storageversionmigrations") with { Subresources = [SubresourceType.Status] },
     ];
 
     private static readonly FrozenDictionary<SchemaNode, ResourceType> BySchema = All.ToFrozenDictionary(r => r.Schema!);

@@ -11,6 +11,10 @@ public static class DeviceTaints
         new Toleration { Key = toleration.Key, Operator = toleration.Operator, Value = toleration.Value, Effect = toleration.Effect }
             .Tolerates(new Taint { Key = taint.Key, Value = taint.Value, Effect = taint.Effect });
 
+    public static bool Selects(DeviceTaintRule rule, string driver, string pool, string device) =>
+        rule.Spec?.DeviceSelector is { } selector
+        && (selector.Driver ?? driver) == driver && (selector.Pool ?? pool) == pool && (selector.Device ?? device) == device;
+
     /// <summary>The first taint that keeps the device from being allocated, or null. <c>None</c> and unknown effects do not.</summary>
     public static DeviceTaint? FirstUntolerated(IReadOnlyList<DeviceToleration>? tolerations, IReadOnlyList<DeviceTaint>? taints)
     {

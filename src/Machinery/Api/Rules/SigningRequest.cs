@@ -18,7 +18,7 @@ public sealed class SigningRequest
     private const string CommonNameId = "2.5.4.3";
     private const string OrganizationId = "2.5.4.10";
     private const string AlternativeNamesId = "2.5.29.17";
-    private const string Ed25519Id = "1.3.101.112";
+    public const string Ed25519Id = "1.3.101.112";
 
     private SigningRequest(CertificateRequest request) => (Subject, PublicKey) = (request.SubjectName, request.PublicKey);
 
@@ -64,7 +64,9 @@ public sealed class SigningRequest
     }
 
     /// <summary>Loads the request and verifies its signature. .NET does not support Ed25519, so that is verified separately.</summary>
-    private static CertificateRequest Load(byte[] der)
+    /// <exception cref="CryptographicException">It is malformed, or its signature is invalid.</exception>
+    /// <exception cref="AsnContentException">It is malformed.</exception>
+    public static CertificateRequest Load(byte[] der)
     {
         AsnReader parts = new AsnReader(der, AsnEncodingRules.DER).ReadSequence();
         ReadOnlyMemory<byte> signed = parts.ReadEncodedValue();

@@ -151,8 +151,7 @@ public static class ObjectMetaValidator
             foreach (var field in new[] { "apiVersion", "kind", "name", "uid" })
             {
                 if (Text(owner, field).Length == 0)
-                    yield return FieldError.Invalid(path.Child(field), "",
-                        field == "apiVersion" ? "version must not be empty" : "must not be empty");
+                    yield return FieldError.Required(path.Index(i).Child(field), "must not be empty");
                 if (isLimited && Text(owner, field).Length > OwnerFieldMax)
                     yield return FieldError.TooLong(path.Child(field), OwnerFieldMax);
             }

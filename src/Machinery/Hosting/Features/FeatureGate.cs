@@ -41,6 +41,9 @@ public sealed record FeatureGate(string Name, IReadOnlyList<GateStage> History, 
 
     public GateStage Current => History[^1];
 
+    /// <returns>Null if the release does not have the gate yet.</returns>
+    public GateStage? In(Version release) => History.LastOrDefault(stage => stage.Since <= release);
+
     public bool IsLacking => Mark is GateMark.Partial or GateMark.Missing;
 
     public bool IsReadBy(GateReader reader) => Readers.Count == 0 || Readers.Contains(reader);

@@ -2,28 +2,24 @@ using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Machinery.Hosting.Features;
 
-/// <summary><c>--feature-gates</c>. Unlike Kubernetes, MiniKube can switch only two features. Any other gate that a
-/// component reads must be set to the state that the component has, or gets a warning.</summary>
+/// <summary><c>--feature-gates</c>. Unlike Kubernetes, MiniKube can switch only the features in <see cref="Gates"/>.
+/// Any other gate that a component reads must be set to the state that the component has, or gets a warning.</summary>
 public static class GateSettings
 {
     private const string Component = "kube";
 
     /// <param name="settings">Each is <c>NAME=true</c> or <c>kube:NAME=false</c>. Of several for one gate, the last counts.</param>
     /// <exception cref="FlagException">Names every gate that cannot be set.</exception>
-    public static IReadOnlyDictionary<string, bool> Read(IEnumerable<string> settings, GateReader reader)
+    internal static IReadOnlyDictionary<string, bool> Read(IEnumerable<string> settings, GateReader reader, Version release)
     {
         var wanted = new SortedDictionary<string, bool>(StringComparer.Ordinal);
         foreach (var (name, isEnabled) in settings.Select(Parse))
             wanted[name] = isEnabled;
-        if (wanted.Select(gate => Problem(gate.Key, gate.Value, reader)).OfType<string>().ToList() is { Count: > 0 } problems)
+        var problems = wanted.Select(gate => Problem(gate.Key, gate.Value, reader, release)).OfType<string>().ToList();
+        if (problems.Count > 0)
             throw Invalid(string.Join("; ", problems));
         return wanted;
     }
-
-    /// <summary>Names the gates that are set to true although the feature is lacking.</summary>
-    public static IEnumerable<string> Warnings(IEnumerable<string> settings, GateReader reader) => Read(settings, reader)
-        .Where(gate => gate.Value && GateTable.All[gate.Key].IsLacking)
-        .Select(gate => $"--feature-gates: {gate.Key}=true has no effect, because MiniKube lacks this feature or a part of it");
 
     /// <summary>Reads a boolean as Go does. Null if the text is not one.</summary>
     public static bool? ParseBool(string text) => text switch
@@ -43,7 +39,7 @@ public static class GateSettings
             ?? throw Invalid($"invalid value of {name}={value}, err: strconv.ParseBool: parsing \"{value}\": invalid syntax"));
     }
 
-    private static string? Problem(string name, bool isEnabled, GateReader reader)
+    private static string? Problem(string name, bool isEnabled, GateReader reader, Version release)
     {
         var refusal = $"cannot set feature gate {name} to {(isEnabled ? "true" : "false")}";
         if (name == "AllAlpha")
@@ -52,15 +48,17 @@ public static class GateSettings
             return $"{refusal}, beta features cannot be switched in MiniKube";
         if (!GateTable.All.TryGetValue(name, out var gate))
             return $"unrecognized feature gate: {name}";
-        if (isEnabled == gate.Current.IsOn)
+        if (gate.In(release) is not { } stage)
+            return $"{refusal}, feature is PreAlpha at emulated version {release}";
+        if (isEnabled == stage.IsOn)
             return null;
 
         // A feature that MiniKube lacks is in effect disabled, whatever Kubernetes allows.
-        if (gate.Current.IsLocked && !gate.IsLacking)
-            return $"{refusal}, feature is locked to {(gate.Current.IsOn ? "true" : "false")}";
+        if (stage.IsLocked && !gate.IsLacking)
+            return $"{refusal}, feature is locked to {(stage.IsOn ? "true" : "false")}";
 
         var hasNoEffect = !gate.IsReadBy(reader) || gate.Mark == GateMark.Internal;
-        if (hasNoEffect || GateTable.IsSwitchable(name))
+        if (hasNoEffect || Gates.IsSwitchable(name))
             return null;
         if (isEnabled)
             return $"{refusal}, feature is not supported by MiniKube";

@@ -3,18 +3,12 @@ namespace MiniKube.Machinery.Hosting.Features;
 /// <summary>The feature gates in <c>gates.txt</c>. A row has the name, the mark, the history, the readers and the gap.</summary>
 public static class GateTable
 {
-    public const string MaxUnavailableStatefulSet = "MaxUnavailableStatefulSet";
-    public const string VolumeLimitScaling = "VolumeLimitScaling";
-
     private const StringSplitOptions Words = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
 
     private static readonly Lazy<Dictionary<string, FeatureGate>> Embedded = new(() =>
         Parse(typeof(GateTable).Assembly.ReadText("gates.txt")).ToDictionary(gate => gate.Name, StringComparer.Ordinal));
 
     public static IReadOnlyDictionary<string, FeatureGate> All => Embedded.Value;
-
-    /// <summary>Whether MiniKube works both with and without the feature.</summary>
-    public static bool IsSwitchable(string name) => name is MaxUnavailableStatefulSet or VolumeLimitScaling;
 
     public static IEnumerable<FeatureGate> Parse(string text) =>
         text.Split('\n', Words).Where(line => !line.StartsWith('#')).Select(ParseRow);

@@ -3,7 +3,7 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.Machinery.Api.Rules.ContainerInputs;
 
 /// <summary>Collects the files of every source that a volume can project.</summary>
-public sealed class ProjectedSources(IReferencedObjects objects, ITokenSource tokens)
+public sealed class ProjectedSources(IReferencedObjects objects, ITokenSource tokens, ICertificateSource? certificates = null)
 {
     /// <summary>A configMap, secret or downwardAPI volume is a projection of one source. Null for volumes of other types.</summary>
     public static ProjectedVolumeSource? Projection(Volume volume)
@@ -27,11 +27,24 @@ public sealed class ProjectedSources(IReferencedObjects objects, ITokenSource to
     /// <summary>Passes the files of one source to <paramref name="add"/>.</summary>
     /// <returns>When they should be read again although no object has changed.</returns>
     /// <exception cref="VolumeException">An object or a key is missing, or the source is not supported.</exception>
-    public async Task<DateTimeOffset> ProjectAsync(Pod pod, VolumeProjection source, int? mode, PodFacts facts,
+    public async Task<DateTimeOffset> ProjectAsync(Pod pod, string volume, VolumeProjection source, int? mode, PodFacts facts,
         Action<IEnumerable<KeyValuePair<string, VolumeFile>>> add, CancellationToken cancellationToken)
     {
-        if (source.ClusterTrustBundle is not null) throw new VolumeException("ClusterTrustBundle projection is not supported on this node");
-        if (source.PodCertificate is not null) throw new VolumeException("PodCertificate projection is not supported on this node");
+        if (source.ClusterTrustBundle is { } trust)
+        {
+            var bundles = await Certificates.TrustBundlesAsync(pod, cancellationToken).ConfigureAwait(false);
+            add([KeyValuePair.Create(trust.Path, Private(pod, TrustBundles.Project(trust, bundles), mode))]);
+        }
+
+        if (source.PodCertificate is { } own)
+        {
+            var (key, chain, renewal) = await Certificates.CredentialAsync(pod, volume, own, cancellationToken).ConfigureAwait(false);
+            (string? Path, string Text)[] files =
+                [(own.CredentialBundlePath, key + chain), (own.KeyPath, key), (own.CertificateChainPath, chain)];
+            add(files.Where(f => f.Path is { Length: > 0 }).Select(f => KeyValuePair.Create(f.Path!, Private(pod, f.Text, mode))));
+            return renewal;
+        }
+
         if (source.ConfigMap is { } map)
             add(await ConfigMapAsync(pod, map.Name ?? "", map.Items, mode, map.Optional, cancellationToken).ConfigureAwait(false));
         if (source.Secret is { } secret)
@@ -75,15 +88,22 @@ public sealed class ProjectedSources(IReferencedObjects objects, ITokenSource to
         }
     }
 
-    /// <summary>A service account's token. Its file belongs to the one user all containers run as, if there is one.</summary>
     public async Task<(VolumeFile File, DateTimeOffset RefreshAt)> TokenAsync(Pod pod, ServiceAccountTokenProjection source, int? mode,
         CancellationToken cancellationToken)
     {
         var token = await tokens.GetAsync(pod, source.Audience, source.ExpirationSeconds ?? 3600, cancellationToken).ConfigureAwait(false);
+        return (Private(pod, token.Token, mode), token.RefreshAt);
+    }
+
+    private ICertificateSource Certificates =>
+        certificates ?? throw new VolumeException("clusterTrustBundle and podCertificate projections need a real kubelet");
+
+    /// <summary>The file belongs to the one user that all containers run as, if there is one.</summary>
+    private static VolumeFile Private(Pod pod, string text, int? mode)
+    {
         var user = CommonUser(pod);
         var restricted = user is not null || pod.Spec?.SecurityContext?.FsGroup is not null;
-        var file = VolumeFile.Text(token.Token, restricted ? 0b110_000_000 : mode ?? VolumeFiles.DefaultMode) with { Owner = user };
-        return (file, token.RefreshAt);
+        return VolumeFile.Text(text, restricted ? 0b110_000_000 : mode ?? VolumeFiles.DefaultMode) with { Owner = user };
     }
 
     private static IReadOnlyDictionary<string, VolumeFile> Empty { get; } = new Dictionary<string, VolumeFile>();

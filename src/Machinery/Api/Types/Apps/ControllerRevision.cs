@@ -19,11 +19,11 @@ public sealed partial record ControllerRevision : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The saved state, such as the pod template of a StatefulSet or DaemonSet; cannot change.")]
-    [JsonPropertyName("data"), Field(2)]
+    [JsonPropertyName("data"), Field(2, Required = true)]
     public JsonElement? Data { get; init; }
 
     [Doc("The position of this snapshot in its owner's history, as kubectl rollout history shows it.")]
-    [JsonPropertyName("revision"), Field(3, Required = true, Zero = Zero.Implied)]
+    [JsonPropertyName("revision"), Field(3, Zero = Zero.Implied)]
     public long Revision { get; init; }
 }
 

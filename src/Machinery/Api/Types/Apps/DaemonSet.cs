@@ -19,7 +19,7 @@ public sealed partial record DaemonSet : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The pod to run on each node, and how it is updated.")]
-    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public DaemonSetSpec? Spec { get; init; }
 
     [Doc("On how many nodes the pod is scheduled, ready and up to date.")]
@@ -101,10 +101,10 @@ public sealed partial record DaemonSetStatus : ApiRecord
 public sealed partial record DaemonSetCondition : ApiRecord
 {
     [Doc("The aspect, as one CamelCase word. Kubernetes itself defines none for this kind.")]
-    [JsonPropertyName("type"), Field(1, Required = true)]
+    [JsonPropertyName("type"), Field(1, Zero = Zero.Implied)]
     public string Type { get => field ?? ""; init; }
 
-    [JsonPropertyName("status"), Field(2, Required = true)]
+    [JsonPropertyName("status"), Field(2, Zero = Zero.Implied)]
     public string Status { get => field ?? ""; init; }
 
     [JsonPropertyName("lastTransitionTime"), Field(3, Zero = Zero.Null)]

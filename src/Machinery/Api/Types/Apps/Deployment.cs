@@ -19,7 +19,7 @@ public sealed partial record Deployment : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The pod template, the number of replicas, and how changes are rolled out.")]
-    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public DeploymentSpec? Spec { get; init; }
 
     [Doc("The progress of the rollout, and how many pods are ready.")]
@@ -111,10 +111,10 @@ public sealed partial record DeploymentStatus : ApiRecord
 public sealed partial record DeploymentCondition : ApiRecord
 {
     [Doc("The aspect: Available, Progressing or ReplicaFailure.")]
-    [JsonPropertyName("type"), Field(1, Required = true)]
+    [JsonPropertyName("type"), Field(1, Zero = Zero.Implied)]
     public string Type { get => field ?? ""; init; }
 
-    [JsonPropertyName("status"), Field(2, Required = true)]
+    [JsonPropertyName("status"), Field(2, Zero = Zero.Implied)]
     public string Status { get => field ?? ""; init; }
 
     [JsonPropertyName("reason"), Field(4)]

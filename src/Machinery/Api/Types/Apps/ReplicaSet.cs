@@ -19,7 +19,7 @@ public sealed partial record ReplicaSet : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The pod template, and how many pods to keep running.")]
-    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public ReplicaSetSpec? Spec { get; init; }
 
     [Doc("How many pods exist, and how many of them are ready.")]
@@ -86,10 +86,10 @@ public sealed partial record ReplicaSetStatus : ApiRecord
 public sealed partial record ReplicaSetCondition : ApiRecord
 {
     [Doc("The aspect: ReplicaFailure means that pods cannot be created or deleted.")]
-    [JsonPropertyName("type"), Field(1, Required = true)]
+    [JsonPropertyName("type"), Field(1, Zero = Zero.Implied)]
     public string Type { get => field ?? ""; init; }
 
-    [JsonPropertyName("status"), Field(2, Required = true)]
+    [JsonPropertyName("status"), Field(2, Zero = Zero.Implied)]
     public string Status { get => field ?? ""; init; }
 
     [JsonPropertyName("lastTransitionTime"), Field(3, Zero = Zero.Null)]

@@ -19,7 +19,7 @@ public sealed partial record StatefulSet : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The pod template, the claims of each pod, and the order in which pods are started and updated.")]
-    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public StatefulSetSpec? Spec { get; init; }
 
     [Doc("How many pods exist, are ready and are up to date.")]
@@ -127,10 +127,10 @@ public sealed partial record StatefulSetStatus : ApiRecord
 public sealed partial record StatefulSetCondition : ApiRecord
 {
     [Doc("The aspect, as one CamelCase word. Kubernetes itself defines none for this kind.")]
-    [JsonPropertyName("type"), Field(1, Required = true)]
+    [JsonPropertyName("type"), Field(1, Zero = Zero.Implied)]
     public string Type { get => field ?? ""; init; }
 
-    [JsonPropertyName("status"), Field(2, Required = true)]
+    [JsonPropertyName("status"), Field(2, Zero = Zero.Implied)]
     public string Status { get => field ?? ""; init; }
 
     [JsonPropertyName("lastTransitionTime"), Field(3, Zero = Zero.Null)]

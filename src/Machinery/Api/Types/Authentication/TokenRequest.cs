@@ -42,6 +42,10 @@ public sealed partial record TokenRequestSpec : ApiRecord
     [Default("3600")]
     [JsonPropertyName("expirationSeconds"), Field(4)]
     public long? ExpirationSeconds { get; init; }
+
+    [Doc("Belongs to the feature gate APIServerWebhookAuthenticationToken, which MiniKube lacks. It has no effect.")]
+    [JsonPropertyName("attestations"), Field(5)]
+    public IReadOnlyDictionary<string, IReadOnlyList<string>>? Attestations { get; init; }
 }
 
 [Doc("A newly issued service account token. The server does not store it.")]

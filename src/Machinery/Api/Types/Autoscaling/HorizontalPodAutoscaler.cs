@@ -168,6 +168,10 @@ public sealed partial record HorizontalPodAutoscalerCondition : ApiRecord
 
     [JsonPropertyName("message"), Field(5)]
     public string? Message { get; init; }
+
+    [Doc("The generation of the autoscaler for which the condition was set.")]
+    [JsonPropertyName("observedGeneration"), Field(6)]
+    public long? ObservedGeneration { get; init; }
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerList")]

@@ -96,6 +96,10 @@ public sealed partial record JobSpec : ApiRecord
     [Doc("Lets an Indexed Job succeed before all indexes have; its remaining pods are then stopped.")]
     [JsonPropertyName("successPolicy"), Field(16)]
     public SuccessPolicy? SuccessPolicy { get; init; }
+
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("scheduling"), Field(17)]
+    public JobSchedulingConfiguration? Scheduling { get; init; }
 }
 
 [Doc("The controller's counts of a Job's pods, and the outcome of the Job.")]
@@ -199,4 +203,107 @@ public sealed partial record UncountedTerminatedPods : ApiRecord
     [Doc("The uids of pods that are about to be added to status.failed.")]
     [JsonPropertyName("failed"), Field(2, List = "set")]
     public IReadOnlyList<string>? Failed { get; init; }
+}
+
+[Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks.")]
+[ApiType("io.k8s.api.batch.v1.JobSchedulingConfiguration")]
+public sealed partial record JobSchedulingConfiguration : ApiRecord
+{
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("schedulingPolicy"), Field(1)]
+    public WorkloadPodGroupSchedulingPolicy? SchedulingPolicy { get; init; }
+
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("schedulingConstraints"), Field(2)]
+    public WorkloadPodGroupSchedulingConstraints? SchedulingConstraints { get; init; }
+
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("disruptionMode"), Field(3)]
+    public WorkloadPodGroupDisruptionMode? DisruptionMode { get; init; }
+
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("resourceClaims"), Field(4, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"])]
+    public IReadOnlyList<WorkloadPodGroupResourceClaim>? ResourceClaims { get; init; }
+}
+
+[Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks.")]
+[ApiType("io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupSchedulingPolicy")]
+public sealed partial record WorkloadPodGroupSchedulingPolicy : ApiRecord
+{
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("basic"), Field(1)]
+    public WorkloadPodGroupBasicSchedulingPolicy? Basic { get; init; }
+
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("gang"), Field(2)]
+    public WorkloadPodGroupGangSchedulingPolicy? Gang { get; init; }
+}
+
+[Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks.")]
+[ApiType("io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupBasicSchedulingPolicy")]
+public sealed partial record WorkloadPodGroupBasicSchedulingPolicy : ApiRecord;
+
+[Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks.")]
+[ApiType("io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupGangSchedulingPolicy")]
+public sealed partial record WorkloadPodGroupGangSchedulingPolicy : ApiRecord
+{
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("minCount"), Field(1)]
+    public int? MinCount { get; init; }
+}
+
+[Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks.")]
+[ApiType("io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupSchedulingConstraints")]
+public sealed partial record WorkloadPodGroupSchedulingConstraints : ApiRecord
+{
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("topology"), Field(1, List = "atomic")]
+    public IReadOnlyList<TopologyConstraint>? Topology { get; init; }
+}
+
+[Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks.")]
+[ApiType("io.k8s.api.scheduling.v1alpha3.TopologyConstraint")]
+public sealed partial record TopologyConstraint : ApiRecord
+{
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("key"), Field(1, Required = true)]
+    public string Key { get => field ?? ""; init; }
+}
+
+[Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks.")]
+[ApiType("io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupDisruptionMode")]
+public sealed partial record WorkloadPodGroupDisruptionMode : ApiRecord
+{
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("single"), Field(1)]
+    public WorkloadPodGroupSingleDisruptionMode? Single { get; init; }
+
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("all"), Field(2)]
+    public WorkloadPodGroupAllDisruptionMode? All { get; init; }
+}
+
+[Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks.")]
+[ApiType("io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupSingleDisruptionMode")]
+public sealed partial record WorkloadPodGroupSingleDisruptionMode : ApiRecord;
+
+[Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks.")]
+[ApiType("io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupAllDisruptionMode")]
+public sealed partial record WorkloadPodGroupAllDisruptionMode : ApiRecord;
+
+[Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks.")]
+[ApiType("io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupResourceClaim")]
+public sealed partial record WorkloadPodGroupResourceClaim : ApiRecord
+{
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("name"), Field(1, Required = true)]
+    public string Name { get => field ?? ""; init; }
+
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("resourceClaimName"), Field(2, Zero = Zero.Kept)]
+    public string? ResourceClaimName { get; init; }
+
+    [Doc("Belongs to the feature gate WorkloadWithJob, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("resourceClaimTemplateName"), Field(3, Zero = Zero.Kept)]
+    public string? ResourceClaimTemplateName { get; init; }
 }

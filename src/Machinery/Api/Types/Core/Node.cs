@@ -58,6 +58,10 @@ public sealed partial record NodeSpec : ApiRecord
     [Doc("Address ranges for the node's pods, at most one per family.")]
     [JsonPropertyName("podCIDRs"), Field(7, Strategy = "merge", List = "set")]
     public IReadOnlyList<string>? PodCIDRs { get; init; }
+
+    [Doc("Belongs to the feature gate InPlacePodVerticalScalingSchedulerPreemption, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("podPreemptionPolicy"), Field(8)]
+    public NodePodPreemptionPolicy? PodPreemptionPolicy { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.NodeList")]
@@ -131,4 +135,13 @@ public sealed partial record ConfigMapNodeConfigSource : ApiRecord
     [Doc("The key of the ConfigMap whose value is the KubeletConfiguration.")]
     [JsonPropertyName("kubeletConfigKey"), Field(5, Required = true)]
     public string KubeletConfigKey { get => field ?? ""; init; }
+}
+
+[Doc("Belongs to the feature gate InPlacePodVerticalScalingSchedulerPreemption, which MiniKube lacks.")]
+[ApiType("io.k8s.api.core.v1.NodePodPreemptionPolicy")]
+public sealed partial record NodePodPreemptionPolicy : ApiRecord
+{
+    [Doc("Belongs to the feature gate InPlacePodVerticalScalingSchedulerPreemption, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("disableResizePreemption"), Field(1, List = "set")]
+    public IReadOnlyList<string>? DisableResizePreemption { get; init; }
 }

@@ -150,6 +150,10 @@ public sealed partial record NodeSystemInfo : ApiRecord
     [Doc("How much swap space the machine has.")]
     [JsonPropertyName("swap"), Field(11)]
     public NodeSwapStatus? Swap { get; init; }
+
+    [Doc("Whether the kubelet runs without real root. The kubelets of MiniKube do not set it.")]
+    [JsonPropertyName("runningInUserNamespace"), Field(12)]
+    public bool? RunningInUserNamespace { get; init; }
 }
 
 [Doc("The swap space of a node.")]

@@ -104,6 +104,10 @@ public sealed partial record PersistentVolumeClaimStatus : ApiRecord
     [Doc("The progress of a change to another VolumeAttributesClass; unset when none is under way.")]
     [JsonPropertyName("modifyVolumeStatus"), Field(9)]
     public ModifyVolumeStatus? ModifyVolumeStatus { get; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("healthStatus"), Field(10)]
+    public VolumeHealthStatus? HealthStatus { get; init; }
 }
 
 [Doc("One aspect of a claim's state, such as a resize in progress.")]
@@ -171,4 +175,34 @@ public sealed partial record ModifyVolumeStatus : ApiRecord
     [Doc("Pending while something is missing, such as the class; InProgress; or Infeasible if the driver has refused the settings.")]
     [JsonPropertyName("status"), Field(2, Required = true)]
     public string Status { get => field ?? ""; init; }
+}
+
+[Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks.")]
+[ApiType("io.k8s.api.core.v1.VolumeHealthStatus")]
+public sealed partial record VolumeHealthStatus : ApiRecord
+{
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("healthConditions"), Field(1, MergeKey = "status", Strategy = "merge", List = "map", Keys = ["status", "reason"])]
+    public IReadOnlyList<VolumeHealthCondition>? HealthConditions { get; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("lastTransitionTime"), Field(2, Zero = Zero.Null)]
+    public Time? LastTransitionTime { get; init; }
+}
+
+[Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks.")]
+[ApiType("io.k8s.api.core.v1.VolumeHealthCondition")]
+public sealed partial record VolumeHealthCondition : ApiRecord
+{
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("status"), Field(1, Required = true)]
+    public string Status { get => field ?? ""; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("reason"), Field(2, Required = true)]
+    public string Reason { get => field ?? ""; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("message"), Field(3)]
+    public string? Message { get; init; }
 }

@@ -181,6 +181,10 @@ public sealed partial record PodSpec : ApiRecord
     [Doc("The group of pods that this pod is scheduled together with; cannot change. Alpha.")]
     [JsonPropertyName("schedulingGroup"), Field(43)]
     public PodSchedulingGroup? SchedulingGroup { get; init; }
+
+    [Doc("Belongs to the feature gate EvictionRequestAPI, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("evictionResponders"), Field(44, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"])]
+    public IReadOnlyList<EvictionResponder>? EvictionResponders { get; init; }
 }
 
 [Doc("Additions to the /etc/resolv.conf of a pod's containers. With dnsPolicy None, they are its only content.")]
@@ -277,4 +281,17 @@ public sealed partial record PodSchedulingGroup : ApiRecord
     [Doc("The PodGroup in the pod's namespace that the pod belongs to.")]
     [JsonPropertyName("podGroupName"), Field(1, Zero = Zero.Kept)]
     public string? PodGroupName { get; init; }
+}
+
+[Doc("Belongs to the feature gate EvictionRequestAPI, which MiniKube lacks.")]
+[ApiType("io.k8s.api.core.v1.EvictionResponder", MapType = "atomic")]
+public sealed partial record EvictionResponder : ApiRecord
+{
+    [Doc("Belongs to the feature gate EvictionRequestAPI, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("name"), Field(1, Required = true)]
+    public string Name { get => field ?? ""; init; }
+
+    [Doc("Belongs to the feature gate EvictionRequestAPI, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("priority"), Field(2, Required = true)]
+    public int? Priority { get; init; }
 }

@@ -90,9 +90,14 @@ public sealed partial record PodStatus : ApiRecord
     [JsonPropertyName("resources"), Field(20)]
     public ResourceRequirements? Resources { get; init; }
 
-    [Doc("How much of the node's own resources, such as CPU and memory, the pod takes through resource claims. Alpha.")]
-    [JsonPropertyName("nodeAllocatableResourceClaimStatuses"), Field(21, List = "atomic")]
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("nodeAllocatableResourceClaimStatuses")]
+    [Field(21, MergeKey = "resourceClaimName", Strategy = "merge", List = "map", Keys = ["resourceClaimName"])]
     public IReadOnlyList<NodeAllocatableResourceClaimStatus>? NodeAllocatableResourceClaimStatuses { get; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("volumeHealth"), Field(22, List = "map", Keys = ["name"])]
+    public IReadOnlyList<PodVolumeHealth>? VolumeHealth { get; init; }
 }
 
 [Doc("One aspect of a pod's state, such as whether it is scheduled or ready.")]
@@ -195,7 +200,58 @@ public sealed partial record NodeAllocatableResourceClaimStatus : ApiRecord
     [JsonPropertyName("containers"), Field(2, List = "set")]
     public IReadOnlyList<string>? Containers { get; init; }
 
-    [Doc("How much of each resource the claim takes in all, such as cpu: 4.")]
-    [JsonPropertyName("resources"), Field(3, Required = true)]
-    public IReadOnlyDictionary<string, Quantity>? Resources { get; init; }
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("mapping"), Field(4, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"])]
+    public IReadOnlyList<NodeAllocatableMappedResources>? Mapping { get; init; }
+
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("overhead"), Field(5, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"])]
+    public IReadOnlyList<NodeAllocatableOverheadResources>? Overhead { get; init; }
+}
+
+[Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks.")]
+[ApiType("io.k8s.api.core.v1.NodeAllocatableMappedResources")]
+public sealed partial record NodeAllocatableMappedResources : ApiRecord
+{
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("name"), Field(1, Required = true)]
+    public string Name { get => field ?? ""; init; }
+
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("quantity"), Field(2, Required = true)]
+    public Quantity? Quantity { get; init; }
+}
+
+[Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks.")]
+[ApiType("io.k8s.api.core.v1.NodeAllocatableOverheadResources")]
+public sealed partial record NodeAllocatableOverheadResources : ApiRecord
+{
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("name"), Field(1, Required = true)]
+    public string Name { get => field ?? ""; init; }
+
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("perPod"), Field(2)]
+    public Quantity? PerPod { get; init; }
+
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("perContainer"), Field(3)]
+    public Quantity? PerContainer { get; init; }
+}
+
+[Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks.")]
+[ApiType("io.k8s.api.core.v1.PodVolumeHealth")]
+public sealed partial record PodVolumeHealth : ApiRecord
+{
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("name"), Field(1, Required = true)]
+    public string Name { get => field ?? ""; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("healthConditions"), Field(2, MergeKey = "status", Strategy = "merge", List = "map", Keys = ["status", "reason"])]
+    public IReadOnlyList<VolumeHealthCondition>? HealthConditions { get; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("lastTransitionTime"), Field(3, Zero = Zero.Null)]
+    public Time? LastTransitionTime { get; init; }
 }

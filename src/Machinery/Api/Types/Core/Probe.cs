@@ -124,6 +124,10 @@ public sealed partial record HTTPGetAction : ApiRecord
     [Doc("Headers added to the request.")]
     [JsonPropertyName("httpHeaders"), Field(5, List = "atomic")]
     public IReadOnlyList<HTTPHeader>? HttpHeaders { get; init; }
+
+    [Doc("Belongs to the feature gate H2CContainerProbe, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("protocol"), Field(6, Zero = Zero.Kept)]
+    public string? Protocol { get; init; }
 }
 
 [Doc("A header that the kubelet adds to the request of a probe or hook.")]
@@ -164,6 +168,10 @@ public sealed partial record GRPCAction : ApiRecord
     [Default("\"\"")]
     [JsonPropertyName("service"), Field(2, Zero = Zero.Kept)]
     public string? Service { get; init; }
+
+    [Doc("Belongs to the feature gate GRPCContainerProbeTLS, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("mode"), Field(3, Zero = Zero.Kept)]
+    public string? Mode { get; init; }
 }
 
 [Doc("A hook that only waits, and needs no program in the image.")]

@@ -15,6 +15,10 @@ public sealed partial record ProjectedVolumeSource : ApiRecord
     [Default("420")]
     [JsonPropertyName("defaultMode"), Field(2)]
     public int? DefaultMode { get; init; }
+
+    [Doc("Belongs to the feature gate AtomicWriteVolumeUserFields, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("defaultUser"), Field(3)]
+    public long? DefaultUser { get; init; }
 }
 
 [Doc("One source of files in a projected volume. Set only one of the members.")]
@@ -61,6 +65,10 @@ public sealed partial record KeyToPath : ApiRecord
     [Doc("The permission bits of the file, such as 0400, which is 256 in JSON; the volume's defaultMode if unset.")]
     [JsonPropertyName("mode"), Field(3)]
     public int? Mode { get; init; }
+
+    [Doc("Belongs to the feature gate AtomicWriteVolumeUserFields, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("user"), Field(4)]
+    public long? User { get; init; }
 }
 
 [Doc("A volume with a file for each key of a ConfigMap. The files follow changes of the ConfigMap, except in subPath mounts.")]
@@ -83,6 +91,10 @@ public sealed partial record ConfigMapVolumeSource : ApiRecord
     [Doc("Whether the ConfigMap or its keys may be absent.")]
     [JsonPropertyName("optional"), Field(4)]
     public bool? Optional { get; init; }
+
+    [Doc("Belongs to the feature gate AtomicWriteVolumeUserFields, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("defaultUser"), Field(5)]
+    public long? DefaultUser { get; init; }
 }
 
 [Doc("Adds the keys of a ConfigMap to a projected volume, as files.")]
@@ -122,6 +134,10 @@ public sealed partial record SecretVolumeSource : ApiRecord
     [Doc("Whether the Secret or its keys may be absent.")]
     [JsonPropertyName("optional"), Field(4)]
     public bool? Optional { get; init; }
+
+    [Doc("Belongs to the feature gate AtomicWriteVolumeUserFields, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("defaultUser"), Field(5)]
+    public long? DefaultUser { get; init; }
 }
 
 [Doc("Adds the keys of a Secret to a projected volume, as files.")]
@@ -153,6 +169,10 @@ public sealed partial record DownwardAPIVolumeSource : ApiRecord
     [Default("420")]
     [JsonPropertyName("defaultMode"), Field(2)]
     public int? DefaultMode { get; init; }
+
+    [Doc("Belongs to the feature gate AtomicWriteVolumeUserFields, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("defaultUser"), Field(3)]
+    public long? DefaultUser { get; init; }
 }
 
 [Doc("Adds files with the pod's own fields to a projected volume.")]
@@ -183,6 +203,10 @@ public sealed partial record DownwardAPIVolumeFile : ApiRecord
     [Doc("The permission bits of the file, such as 0400, which is 256 in JSON; the volume's defaultMode if unset.")]
     [JsonPropertyName("mode"), Field(4)]
     public int? Mode { get; init; }
+
+    [Doc("Belongs to the feature gate AtomicWriteVolumeUserFields, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("user"), Field(5)]
+    public long? User { get; init; }
 }
 
 [Doc("Adds a short-lived token of the pod's service account to a projected volume.")]
@@ -201,6 +225,10 @@ public sealed partial record ServiceAccountTokenProjection : ApiRecord
     [Doc("File name of the token.")]
     [JsonPropertyName("path"), Field(3, Required = true, Zero = Zero.Implied)]
     public string Path { get => field ?? ""; init; }
+
+    [Doc("Belongs to the feature gate AtomicWriteVolumeUserFields, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("user"), Field(4)]
+    public long? User { get; init; }
 }
 
 [Doc("Adds a PEM file with trusted authorities to a projected volume, from ClusterTrustBundles chosen by name or by signer.")]
@@ -226,6 +254,10 @@ public sealed partial record ClusterTrustBundleProjection : ApiRecord
     [Doc("If true, the pod starts even if no bundle is found.")]
     [JsonPropertyName("optional"), Field(5)]
     public bool? Optional { get; init; }
+
+    [Doc("Belongs to the feature gate AtomicWriteVolumeUserFields, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("user"), Field(6)]
+    public long? User { get; init; }
 }
 
 [Doc("Adds a private key and a certificate to a projected volume. The pod starts only after a signer has issued the certificate.")]
@@ -259,4 +291,8 @@ public sealed partial record PodCertificateProjection : ApiRecord
     [Doc("Extra settings for the signer, which defines their meaning. Each key needs a domain prefix.")]
     [JsonPropertyName("userAnnotations"), Field(7)]
     public IReadOnlyDictionary<string, string>? UserAnnotations { get; init; }
+
+    [Doc("Belongs to the feature gate AtomicWriteVolumeUserFields, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("user"), Field(8)]
+    public long? User { get; init; }
 }

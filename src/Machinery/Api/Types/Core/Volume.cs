@@ -144,6 +144,10 @@ public sealed partial record EmptyDirVolumeSource : ApiRecord
     [Doc("The most the directory may hold.")]
     [JsonPropertyName("sizeLimit"), Field(2)]
     public Quantity? SizeLimit { get; init; }
+
+    [Doc("Belongs to the feature gate EmptyDirVolumeMode, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("mode"), Field(3)]
+    public int? Mode { get; init; }
 }
 
 [Doc("A file or directory of the node. It gives the pod access to the machine, and its data stays on that node.")]

@@ -36,6 +36,10 @@ public sealed partial record VolumeMount : ApiRecord
     [Enum("Disabled", "Enabled", "IfPossible")]
     [JsonPropertyName("recursiveReadOnly"), Field(7, Zero = Zero.Kept)]
     public string? RecursiveReadOnly { get; init; }
+
+    [Doc("Belongs to the feature gate VolumeBindMountOptions, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("bindMountOptions"), Field(8, List = "set")]
+    public IReadOnlyList<string>? BindMountOptions { get; init; }
 }
 
 [Doc("Gives a container a volume as a raw block device, without a file system.")]

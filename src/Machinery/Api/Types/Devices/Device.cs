@@ -57,9 +57,9 @@ public sealed partial record Device : ApiRecord
     [JsonPropertyName("allowMultipleAllocations"), Field(12)]
     public bool? AllowMultipleAllocations { get; init; }
 
-    [Doc("What an allocation of the device takes from the resources of its node.")]
-    [JsonPropertyName("nodeAllocatableResourceMappings"), Field(13)]
-    public IReadOnlyDictionary<string, NodeAllocatableResourceMapping>? NodeAllocatableResourceMappings { get; init; }
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("nodeAllocatableResources"), Field(14)]
+    public IReadOnlyDictionary<string, NodeAllocatableResource>? NodeAllocatableResources { get; init; }
 }
 
 [Doc("The value of one property of a device. Set exactly one of the members.")]
@@ -157,6 +157,10 @@ public sealed partial record DeviceCounterConsumption : ApiRecord
     [Doc("How much the device takes from each counter, by the counter's name.")]
     [JsonPropertyName("counters"), Field(2, Required = true)]
     public IReadOnlyDictionary<string, Counter>? Counters { get; init; }
+
+    [Doc("Belongs to the feature gate DRADeviceCompatibilityGroups, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("compatibilityGroups"), Field(3, List = "atomic")]
+    public IReadOnlyList<string>? CompatibilityGroups { get; init; }
 }
 
 [Doc("A mark on a device that keeps away the claims without a matching toleration.")]
@@ -180,15 +184,45 @@ public sealed partial record DeviceTaint : ApiRecord
     public Time? TimeAdded { get; init; }
 }
 
-[Doc("How to compute what an allocated device takes from a resource of its node, such as cpu or memory.")]
-[ApiType("io.k8s.api.resource.v1.NodeAllocatableResourceMapping")]
-public sealed partial record NodeAllocatableResourceMapping : ApiRecord
+[Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks.")]
+[ApiType("io.k8s.api.resource.v1.NodeAllocatableResource")]
+public sealed partial record NodeAllocatableResource : ApiRecord
 {
-    [Doc("The capacity of the device whose consumed amount is counted. If unset, the number of devices is counted.")]
-    [JsonPropertyName("capacityKey"), Field(1)]
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("mapping"), Field(3)]
+    public NodeAllocatableMapping? Mapping { get; init; }
+
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("overhead"), Field(4)]
+    public NodeAllocatableOverhead? Overhead { get; init; }
+}
+
+[Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks.")]
+[ApiType("io.k8s.api.resource.v1.NodeAllocatableMapping")]
+public sealed partial record NodeAllocatableMapping : ApiRecord
+{
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("capacityKey"), Field(1, Zero = Zero.Kept)]
     public string? CapacityKey { get; init; }
 
-    [Doc("The factor that turns the counted amount into the node's resource; 1 by default.")]
-    [JsonPropertyName("allocationMultiplier"), Field(2)]
-    public Quantity? AllocationMultiplier { get; init; }
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("capacityMultiplier"), Field(2)]
+    public Quantity? CapacityMultiplier { get; init; }
+
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("deviceMultiplier"), Field(3)]
+    public Quantity? DeviceMultiplier { get; init; }
+}
+
+[Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks.")]
+[ApiType("io.k8s.api.resource.v1.NodeAllocatableOverhead")]
+public sealed partial record NodeAllocatableOverhead : ApiRecord
+{
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("perPod"), Field(1)]
+    public Quantity? PerPod { get; init; }
+
+    [Doc("Belongs to the feature gate DRANodeAllocatableResources, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("perContainer"), Field(2)]
+    public Quantity? PerContainer { get; init; }
 }

@@ -19,7 +19,7 @@ public sealed partial record DeviceClass : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What devices of the class have in common.")]
-    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public DeviceClassSpec? Spec { get; init; }
 }
 

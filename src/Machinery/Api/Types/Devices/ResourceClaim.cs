@@ -19,7 +19,7 @@ public sealed partial record ResourceClaim : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What is requested. It cannot be changed.")]
-    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public ResourceClaimSpec? Spec { get; init; }
 
     [Doc("What has been allocated, and who uses it.")]
@@ -115,6 +115,10 @@ public sealed partial record ExactDeviceRequest : ApiRecord, IDeviceDemand
     [Doc("What is needed of each device.")]
     [JsonPropertyName("capacity"), Field(7)]
     public CapacityRequirements? Capacity { get; init; }
+
+    [Doc("Belongs to the feature gate DRADerivedAttributes, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("derivedAttributes"), Field(8, List = "atomic")]
+    public IReadOnlyList<DeviceDerivedAttribute>? DerivedAttributes { get; init; }
 }
 
 [Doc("One alternative of a request. The scheduler uses the first alternative that it can satisfy.")]
@@ -148,6 +152,10 @@ public sealed partial record DeviceSubRequest : ApiRecord, IDeviceDemand
     [Doc("What is needed of each device.")]
     [JsonPropertyName("capacity"), Field(7)]
     public CapacityRequirements? Capacity { get; init; }
+
+    [Doc("Belongs to the feature gate DRADerivedAttributes, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("derivedAttributes"), Field(8, List = "atomic")]
+    public IReadOnlyList<DeviceDerivedAttribute>? DerivedAttributes { get; init; }
 }
 
 [Doc("How much of a device's capacities a request needs, such as its memory.")]
@@ -229,4 +237,17 @@ public sealed partial record ResourceClaimList : ApiRecord, IKubeList<ResourceCl
 
     [JsonPropertyName("items"), Field(2, Required = true)]
     public IReadOnlyList<ResourceClaim> Items { get => field ?? []; init; }
+}
+
+[Doc("Belongs to the feature gate DRADerivedAttributes, which MiniKube lacks.")]
+[ApiType("io.k8s.api.resource.v1.DeviceDerivedAttribute")]
+public sealed partial record DeviceDerivedAttribute : ApiRecord
+{
+    [Doc("Belongs to the feature gate DRADerivedAttributes, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("name"), Field(1, Required = true)]
+    public string Name { get => field ?? ""; init; }
+
+    [Doc("Belongs to the feature gate DRADerivedAttributes, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("expression"), Field(2, Required = true)]
+    public string Expression { get => field ?? ""; init; }
 }

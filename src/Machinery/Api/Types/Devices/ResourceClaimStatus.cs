@@ -96,6 +96,10 @@ public sealed partial record DeviceRequestAllocationResult : ApiRecord
     [Doc("What this allocation uses of a shared device.")]
     [JsonPropertyName("consumedCapacity"), Field(10)]
     public IReadOnlyDictionary<string, Quantity>? ConsumedCapacity { get; init; }
+
+    [Doc("Belongs to the feature gate DRAOptionalNodeOperations, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("skipNodeOperations"), Field(11, List = "set")]
+    public IReadOnlyList<string>? SkipNodeOperations { get; init; }
 }
 
 [Doc("Settings for a driver, copied from the claim or its class when the devices were allocated.")]

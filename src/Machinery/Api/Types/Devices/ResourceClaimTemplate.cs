@@ -18,7 +18,7 @@ public sealed partial record ResourceClaimTemplate : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The claim to create. It cannot be changed.")]
-    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public ResourceClaimTemplateSpec? Spec { get; init; }
 }
 
@@ -31,7 +31,7 @@ public sealed partial record ResourceClaimTemplateSpec : ApiRecord
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The devices that each claim asks for.")]
-    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public ResourceClaimSpec? Spec { get; init; }
 }
 

@@ -59,6 +59,14 @@ public sealed partial record ResourceSliceSpec : ApiRecord
     [Doc("Amounts that several devices draw from.")]
     [JsonPropertyName("sharedCounters"), Field(8, List = "atomic")]
     public IReadOnlyList<CounterSet>? SharedCounters { get; init; }
+
+    [Doc("Belongs to the feature gate DRAPartitionableDevicesType, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("partitionTypeAttribute"), Field(9, Zero = Zero.Kept)]
+    public string? PartitionTypeAttribute { get; init; }
+
+    [Doc("Belongs to the feature gate DRAOptionalNodeOperations, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("skipNodeOperations"), Field(10, List = "set")]
+    public IReadOnlyList<string>? SkipNodeOperations { get; init; }
 }
 
 [Doc("The pool that a slice belongs to, and what the scheduler needs to tell whether it has seen all of the pool.")]

@@ -18,7 +18,7 @@ public sealed partial record FlowSchema : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("Which requests match, and the priority level that they are assigned to.")]
-    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public FlowSchemaSpec? Spec { get; init; }
 
     [Doc("Whether the priority level that the schema names exists.")]
@@ -81,7 +81,7 @@ public sealed partial record FlowSchemaStatus : ApiRecord
 public sealed partial record FlowSchemaCondition : ApiRecord
 {
     [Doc("The aspect: Dangling means that the schema's priority level does not exist.")]
-    [JsonPropertyName("type"), Field(1)]
+    [JsonPropertyName("type"), Field(1, Required = true)]
     public string? Type { get; init; }
 
     [JsonPropertyName("status"), Field(2)]

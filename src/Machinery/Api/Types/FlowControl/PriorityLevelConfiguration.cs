@@ -18,7 +18,7 @@ public sealed partial record PriorityLevelConfiguration : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The level's share of the API server, and what happens to requests beyond it.")]
-    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public PriorityLevelConfigurationSpec? Spec { get; init; }
 
     [Doc("What has been reported about the priority level.")]
@@ -53,7 +53,7 @@ public sealed partial record LimitedPriorityLevelConfiguration : ApiRecord
     public int? NominalConcurrencyShares { get; init; }
 
     [Doc("What happens to requests that cannot be served at once.")]
-    [JsonPropertyName("limitResponse"), Field(2, Zero = Zero.Implied)]
+    [JsonPropertyName("limitResponse"), Field(2, Required = true, Zero = Zero.Implied)]
     public LimitResponse? LimitResponse { get; init; }
 
     [Doc("The part of its share that other levels may borrow.")]
@@ -126,7 +126,7 @@ public sealed partial record PriorityLevelConfigurationStatus : ApiRecord
 public sealed partial record PriorityLevelConfigurationCondition : ApiRecord
 {
     [Doc("The aspect, as one CamelCase word, such as ConcurrencyShared.")]
-    [JsonPropertyName("type"), Field(1)]
+    [JsonPropertyName("type"), Field(1, Required = true)]
     public string? Type { get; init; }
 
     [JsonPropertyName("status"), Field(2)]

@@ -20,6 +20,10 @@ public sealed partial record CSINode : ApiRecord, IKubeObject
     [Doc("The drivers on the node that has the same name as this object.")]
     [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public CSINodeSpec? Spec { get; init; }
+
+    [Doc("The health of the storage. It belongs to the feature gate CSIVolumeHealth, so a write drops its content.")]
+    [JsonPropertyName("status"), Field(3)]
+    public CSINodeStatus? Status { get; init; }
 }
 
 [Doc("The CSI drivers that have registered with a node's kubelet.")]
@@ -78,4 +82,55 @@ public sealed partial record VolumeNodeResources : ApiRecord
     [Doc("The most volumes that can be in use on the node at once; no limit if unset.")]
     [JsonPropertyName("count"), Field(1)]
     public int? Count { get; init; }
+}
+
+[Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks.")]
+[ApiType("io.k8s.api.storage.v1.CSINodeStatus")]
+public sealed partial record CSINodeStatus : ApiRecord
+{
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("storageHealth"), Field(1, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"])]
+    public IReadOnlyList<StorageHealth>? StorageHealth { get; init; }
+}
+
+[Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks.")]
+[ApiType("io.k8s.api.storage.v1.StorageHealth")]
+public sealed partial record StorageHealth : ApiRecord
+{
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("name"), Field(1, Required = true)]
+    public string Name { get => field ?? ""; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("healthConditions"), Field(2, List = "atomic")]
+    public IReadOnlyList<StorageHealthCondition>? HealthConditions { get; init; }
+}
+
+[Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks.")]
+[ApiType("io.k8s.api.storage.v1.StorageHealthCondition")]
+public sealed partial record StorageHealthCondition : ApiRecord
+{
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("status"), Field(1, Required = true)]
+    public string Status { get => field ?? ""; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("reason"), Field(2, Required = true)]
+    public string Reason { get => field ?? ""; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("message"), Field(3)]
+    public string? Message { get; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("accessMode"), Field(4, Zero = Zero.Kept)]
+    public string? AccessMode { get; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("volumeMode"), Field(5, Zero = Zero.Kept)]
+    public string? VolumeMode { get; init; }
+
+    [Doc("Belongs to the feature gate CSIVolumeHealth, which MiniKube lacks. A write drops it.")]
+    [JsonPropertyName("lastTransitionTime"), Field(6, Zero = Zero.Null)]
+    public Time? LastTransitionTime { get; init; }
 }
