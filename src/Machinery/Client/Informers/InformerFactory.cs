@@ -27,6 +27,12 @@ public sealed class InformerFactory(KubeClient client, ILoggerFactory logs, Time
         where T : class, IKubeObject =>
             For(new ReflectorScope(ns, fieldSelector, labelSelector) { StartsCurrent = startsCurrent }, () => client.Resource<T>(_reader));
 
+    /// <summary>The informer of a kind that the previous release does not have. See <see cref="ReflectorScope.IsOptional"/>.</summary>
+    public SharedInformer<T> ForNewKind<T>(string? fieldSelector = null)
+        where T : class, IKubeObject =>
+            For(new ReflectorScope(FieldSelector: fieldSelector) { StartsCurrent = true, IsOptional = true },
+                () => client.Resource<T>(_reader));
+
     /// <summary>An informer that keeps another form of each object, for programs that need little of very many objects.</summary>
     /// <param name="convert">Called for each object that was read. It must keep the <c>Identity</c>.</param>
     /// <param name="projection">See <see cref="ListOptions.Projection"/>.</param>

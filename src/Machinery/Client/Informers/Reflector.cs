@@ -47,6 +47,10 @@ public sealed record ReflectorScope(string? Namespace = null, string? FieldSelec
     /// </summary>
     public bool StartsCurrent { get; init; }
 
+    /// <summary>Whether a kind that is not served, or may not be read, counts as having no objects yet. That is so during an upgrade and
+    /// when an earlier release is emulated.</summary>
+    public bool IsOptional { get; init; }
+
     internal ListOptions Options =>
         new() { FieldSelector = FieldSelector, LabelSelector = LabelSelector, Projection = Projection, SkipConversion = SkipConversion };
 }
@@ -60,6 +64,7 @@ public sealed class Reflector<T>
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan LongestPauseAfterRefusal = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PauseWhileMissing = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SteadyWatch = TimeSpan.FromSeconds(1);
     private readonly ResourceClient<T> _client;
     private readonly ReflectorScope _scope;
@@ -71,6 +76,7 @@ public sealed class Reflector<T>
     // "0" accepts any version from the server's cache. Empty asks for the latest, after a version turned out to be too old.
     private string _version;
     private bool _listed;
+    private bool _hasReplaced;
     private long _listedAt;
     private TimeSpan _pause = FirstPause;
 
@@ -109,6 +115,14 @@ public sealed class Reflector<T>
                 var isEarly = !_listed || _time.GetElapsedTime(_listedAt) < SteadyWatch;
                 (_listed, _version) = (false, "");
                 if (isEarly) await PauseAsync(e, cancellationToken);
+            }
+            catch (StatusException e) when (_scope.IsOptional && e.Code is 403 or 404)
+            {
+                // Objects that were listed stay known, because another API server may still serve them.
+                if (!_hasReplaced) _sink.Replace([], [], "0");
+                _hasReplaced = true;
+                await Task.Delay(Jittered(PauseWhileMissing), _time, cancellationToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             }
             catch (Exception e)
             {
@@ -149,7 +163,7 @@ public sealed class Reflector<T>
         _presence.Seen();
         ClientLog.Listed(_log, Kind, items.Count, _version);
         _sink.Replace(items, unreadable, _version);
-        _listed = true;
+        (_listed, _hasReplaced) = (true, true);
         _listedAt = _time.GetTimestamp();
     }
 

@@ -34,6 +34,29 @@ public sealed class InformerTests
         Assert.Null(lister.Get("ns", "b"));
     }
 
+    [Theory]
+    [InlineData(404, "NotFound")]
+    [InlineData(403, "Forbidden")]
+    public async Task A_new_kind_has_no_objects_until_it_is_served(int code, string reason)
+    {
+        await using var api = await FakeApi.StartAsync();
+        api.Handler = (http, _) => FakeApi.StatusAsync(http, code, reason, "not yet");
+        var time = new FakeTimeProvider();
+        await using var run = new Running(api, Track, time);
+        var informer = run.Informers.ForNewKind<Pod>();
+        await informer.WaitForSyncAsync(CancellationToken.None).WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.Empty(informer.Lister.List());
+
+        var lines = Channel.CreateUnbounded<string>();
+        api.Handler = (http, _) => IsWatch(http) ? FakeApi.StreamAsync(http, lines.Reader) : List(http, 10, Pod("a", 1, "n1"));
+
+        await Eventually.TrueAsync(() =>
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            return informer.Lister.Get("ns/a") is not null;
+        }, "the object");
+    }
+
     [Fact]
     public async Task A_broken_watch_resumes_from_the_last_version_bookmarks_included()
     {
