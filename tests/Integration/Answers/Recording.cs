@@ -16,14 +16,6 @@ internal sealed record Recording(string Version, List<Exchange> Exchanges)
     private const string Generated = "recording";
     private const string Issuer = "https://kubernetes.default.svc";
 
-    /// <summary>Features of the API that are on in 1.36, but not yet in 1.34.</summary>
-    private static readonly string[] Features =
-    [
-        "ContainerRestartRules", "DeploymentReplicaSetTerminatingReplicas", "DRAConsumableCapacity", "DRADeviceBindingConditions",
-        "DRADeviceTaints", "DRAExtendedResource", "DRAPartitionableDevices", "EnvFiles", "HostnameOverride", "HPAConfigurableTolerance",
-        "ImageVolume", "MutableCSINodeAllocatableCount", "RelaxedServiceNameValidation", "StrictIPCIDRValidation",
-    ];
-
     public static string Folder { get; } = Path.GetFullPath($"{AppContext.BaseDirectory}/../../../../tests/Integration/Answers/testdata");
 
     public static Recording Read(string name = Generated)
@@ -50,7 +42,6 @@ internal sealed record Recording(string Version, List<Exchange> Exchanges)
         [
             "--bind-address=127.0.0.1", "--advertise-address=10.9.8.7", $"--secure-port={port}", $"--etcd-servers={etcd.Address}",
             "--authorization-mode=Node,RBAC", "--service-cluster-ip-range=10.96.0.0/16", "--allow-privileged",
-            $"--feature-gates={string.Join(',', Features.Select(f => $"{f}=true"))}",
             $"--tls-cert-file={folder["server.crt"]}", $"--tls-private-key-file={folder["server.key"]}",
             $"--client-ca-file={folder["ca.crt"]}", $"--service-account-issuer={Issuer}",
             $"--service-account-key-file={folder["sa.pub"]}", $"--service-account-signing-key-file={folder["sa.key"]}",

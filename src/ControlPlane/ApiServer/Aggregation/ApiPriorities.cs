@@ -35,6 +35,7 @@ internal static class ApiPriorities
         ["discovery.k8s.io"] = 16_200,
         ["flowcontrol.apiserver.k8s.io"] = 16_100,
         ["resource.k8s.io"] = 15_900,
+        ["storagemigration.k8s.io"] = 15_800,
     };
 
     private static readonly ILookup<string, string> Versions = ResourceTable.All.ToLookup(r => r.Group, r => r.Version);

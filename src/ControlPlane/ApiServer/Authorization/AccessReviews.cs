@@ -24,7 +24,7 @@ internal static class AccessReviews
             errors.Invalid(Spec.Child("nonResourceAttributes"), InternalValue.Of(path),
                 "cannot be specified in combination with resourceAttributes");
         if (resource is null && path is null)
-            errors.Invalid(at, null, "exactly one of nonResourceAttributes or resourceAttributes must be specified");
+            errors.Invalid(Spec, null, "exactly one of nonResourceAttributes or resourceAttributes must be specified");
         if (subject is { User: null or "", Groups: null or [] })
             errors.Invalid(Spec.Child("user"), "", "at least one of user or group must be specified");
         if (resource?.FieldSelector is { } fields)

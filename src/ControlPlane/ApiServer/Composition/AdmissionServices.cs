@@ -48,6 +48,8 @@ public static class AdmissionServices
         (ClaimStatusAccess.PluginName, s => new ClaimStatusAccess(s.GetRequiredService<IAuthorizer>())),
         (CertificateApproval.PluginName, s => new CertificateApproval(s.GetRequiredService<IAuthorizer>())),
         (CertificateSigning.PluginName, s => new CertificateSigning(s.GetRequiredService<IAuthorizer>())),
+        (ClusterTrustBundleAttest.PluginName, s => new ClusterTrustBundleAttest(s.GetRequiredService<IAuthorizer>())),
+        (PodCertificateSigning.PluginName, s => new PodCertificateSigning(s.GetRequiredService<IAuthorizer>())),
         (CertificateSubjectRestriction.PluginName, _ => new CertificateSubjectRestriction()),
         (DefaultIngressClass.PluginName, _ => new DefaultIngressClass()),
         (ServiceExternalIPs.PluginName, s => new ServiceExternalIPs(s.GetRequiredService<IAuthorizer>())),
@@ -79,7 +81,7 @@ public static class AdmissionServices
 
     /// <summary>Plugins of Kubernetes that would have nothing to do here, so they may be enabled or disabled.</summary>
     private static readonly string[] IdlePlugins =
-        ["AlwaysAdmit", "ClusterTrustBundleAttest", "JobValidation", "PodGroupProtection", "PodGroupWorkloadExists"];
+        ["AlwaysAdmit", "JobValidation", "PodGroupProtection", "PodGroupWorkloadExists"];
 
     /// <summary>Plugins of Kubernetes that this server lacks, so they may only be disabled.</summary>
     private static readonly string[] MissingPlugins =
@@ -105,7 +107,7 @@ public static class AdmissionServices
 
         services.AddSingleton(options);
         services.AddSingleton(s => AdmissionConfiguration.Load(options.ConfigFile, s.GetRequiredService<TimeProvider>()));
-        foreach (var (name, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name)))
+        foreach (var (name, make) in Plugins.Where(p => p.Name == PodCertificateSigning.PluginName || !options.Disabled.Contains(p.Name)))
         {
             if (name is OwnerPermissions.PluginName or EventRateLimit.PluginName && !options.Enabled.Contains(name)) continue;
             if (!hasTenants && OwnPlugins.Contains(name) && !options.Enabled.Contains(name)) continue;

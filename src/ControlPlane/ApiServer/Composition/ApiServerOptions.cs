@@ -13,6 +13,7 @@ using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Release;
 using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
@@ -76,9 +77,11 @@ public sealed record ApiServerOptions : IKubeletClientOptions, IValidationOption
     public bool AllowPrivileged { get; init; } = true;
 
     [Flag("feature-gates",
-        "A set of key=value pairs of the feature gates of Kubernetes. MaxUnavailableStatefulSet and VolumeLimitScaling can be switched. "
-        + "Other gates can only be set to the state that this server has.")]
+        "A set of key=value pairs of the feature gates of Kubernetes. Most can only be set to the state that this server has.")]
     public string[] FeatureGates { get; init; } = [];
+
+    [Flag("emulated-version", FeatureSet.EmulationHelp)]
+    public string EmulatedVersion { get; init; } = KubernetesVersion.Release;
 
     [Flag("runtime-config",
         "A set of key=value pairs that enable or disable built-in APIs: v1, GROUP/VERSION, GROUP/VERSION/RESOURCE, api/all or api/ga. "
@@ -176,12 +179,15 @@ public sealed record ApiServerOptions : IKubeletClientOptions, IValidationOption
         if (RequestTimeout == TimeSpan.Zero)
             throw new FlagException("--request-timeout must be greater than 0");
         TlsSettings.Parse(TlsMinVersion, TlsCipherSuites);
-        GateSettings.Read(FeatureGates, GateReader.ApiServer);
+        ReadFeatures();
         ApiEnablement.Parse(RuntimeConfig);
         Fixed.Check();
     }
 
+    /// <exception cref="FlagException">The release cannot be emulated, or a gate cannot be set.</exception>
+    internal FeatureSet ReadFeatures() => FeatureSet.Of(GateReader.ApiServer, FeatureGates, EmulatedVersion);
+
     /// <summary>What the server logs about flags that are valid.</summary>
     internal IEnumerable<string> Warnings() =>
-        TlsSettings.Parse(TlsMinVersion, TlsCipherSuites).Warnings.Concat(GateSettings.Warnings(FeatureGates, GateReader.ApiServer));
+        TlsSettings.Parse(TlsMinVersion, TlsCipherSuites).Warnings.Concat(ReadFeatures().Warnings);
 }

@@ -55,7 +55,7 @@ public static class RequestParts
             RequestTimeout = options.RequestTimeout,
         };
         var size = new StoreSizeMetric(storage.Client.SizeAsync, metrics, time);
-        var paths = new PathRequests(health, new VersionHandler(),
+        var paths = new PathRequests(health, new VersionHandler(options.ReadFeatures().Release),
             Paths(options, storage.Served, services.GetRequiredService<AggregatedApis>(), new MetricsHandler(metrics, health, size)),
             authorizer, flows);
         IReadOnlyList<Stage> stages = RequestStages.All(Caller(options, services, time, log), paths, resources, time, options);

@@ -26,6 +26,7 @@ public static class ServerServices
         var services = new ServiceCollection();
         services.AddSingleton(options);
         services.AddSingleton<IValidationOptions>(options);
+        services.AddSingleton(options.ReadFeatures());
         services.AddSingleton(time);
         services.AddSingleton(lifetime);
         services.AddSingleton<IObjectReader>(storage.Reader);

@@ -10,7 +10,6 @@ using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.ControlPlane.ApiServer.Storage.Etcd;
 using MiniKube.ControlPlane.ApiServer.Tracing;
 using MiniKube.ControlPlane.ApiServer.Tuning;
-using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Tracing;
 
@@ -29,19 +28,20 @@ public sealed class StorageParts : IDisposable
         Connection = new StoreConnection(options.Store, time, start: Environment.ProcessId);
         Discovery = new MemberDiscovery(Connection, options.Store, time, log);
         Client = new StoreClient(Connection, options.Store);
-        Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, Encryption, time, log,
+        var features = options.ReadFeatures();
+        var resources = ResourceTable.For(features);
+        Caches = new CacheSet([.. resources, .. ResourceTable.Internal], Connection, Client, Keys, Encryption, time, log,
             resource => CompressedObjects.For(resource) ?? new PackedObjects().Pack);
         var apis = ApiEnablement.Parse(options.RuntimeConfig);
         if (apis.AsksForAll)
             ApiLog.OnlyStableApis(log);
-        BuiltIn = [.. ResourceTable.All.Where(apis.IsEnabled)];
+        BuiltIn = [.. resources.Where(apis.IsEnabled).Where(resource => resource.Gate is null || features.IsEnabled(resource.Gate))];
         Served = new ServedResources(Caches, BuiltIn);
         Leases = new LeasePool(Client, time);
         Space = options.HasGuards ? new StoreSpace(Client, Caches, time) : null;
-        var gated = new GatedFields(GateSettings.Read(options.FeatureGates, GateReader.ApiServer));
         Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time)
         {
-            Extend = steps => ExtendWrites(gated.Extend(steps)),
+            Extend = ExtendWrites,
             Guard = Space,
             TimeToLive = options.EventTtl,
         };

@@ -1,5 +1,4 @@
 using MiniKube.Machinery.Hosting.Options;
-using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.ControlPlane.ApiServer.Configuration;
 
@@ -7,9 +6,6 @@ namespace MiniKube.ControlPlane.ApiServer.Configuration;
 public sealed record FixedOptions
 {
     private const string Help = "Only the default is supported.";
-
-    [Flag("emulated-version", Help, Hidden = true)]
-    public string EmulatedVersion { get; init; } = KubernetesVersion.Release;
 
     [Flag("enable-garbage-collector", Help, Hidden = true)]
     public bool EnableGarbageCollector { get; init; } = true;
@@ -43,8 +39,6 @@ public sealed record FixedOptions
     {
         string? supported = this switch
         {
-            { EmulatedVersion: not (KubernetesVersion.Release or $"kube={KubernetesVersion.Release}") } =>
-                $"--emulated-version={KubernetesVersion.Release}",
             { EnableGarbageCollector: false } => "--enable-garbage-collector=true",
             { EnableLogsHandler: true } => "--enable-logs-handler=false",
             { EndpointReconcilerType: not "lease" } => "--endpoint-reconciler-type=lease",

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.ControlPlane.ApiServer.Printing;
@@ -16,6 +17,9 @@ public abstract class TablePrinter
     public static TablePrinter NameAndAge { get; } = new NameAndAgePrinter();
 
     public abstract IReadOnlyList<TableColumn> Columns { get; }
+
+    /// <summary>The printer for a list whose rows depend on each other.</summary>
+    public virtual TablePrinter ForList(IEnumerable<StoredObject> items) => this;
 
     /// <summary>Writes one cell per column, in order.</summary>
     public abstract void Print(ReadOnlySpan<byte> json, TableCells cells);

@@ -29,7 +29,7 @@ public sealed partial class ObjectRegistry
         }),
         WriteStep.Of("strategy and validation", w =>
         {
-            w.Context.Resource.Strategy.DropDisabledFields(w.Incoming, null);
+            w.Context.Resource.Strategy.DropDisabledFields(w.Context, w.Incoming, null);
             w.Context.Resource.Strategy.PrepareForCreate(w.Context, w.Incoming);
             DocumentRules.ValidateCreate(w.Context, w.Incoming);
         }),

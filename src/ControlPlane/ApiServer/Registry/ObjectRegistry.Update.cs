@@ -153,7 +153,7 @@ public sealed partial class ObjectRegistry
     {
         if (request.Raw)
             return;
-        c.Resource.Strategy.DropDisabledFields(obj, old);
+        c.Resource.Strategy.DropDisabledFields(c, obj, old);
         if (c.Subresource.Length == 0)
             c.Resource.Strategy.PrepareForUpdate(c, obj, old);
         else

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http.Features;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.ApiServer.Requests;
 
@@ -66,6 +67,9 @@ public sealed class RequestContext
 
     /// <summary>All other services (token issuer, authorizer, options).</summary>
     public required IServiceProvider Services { get; init; }
+
+    /// <summary>The feature gates of the server.</summary>
+    public FeatureSet Gates => Services.GetService(typeof(FeatureSet)) as FeatureSet ?? FeatureSet.Default;
 
     public CancellationToken Cancellation { get; init; }
 

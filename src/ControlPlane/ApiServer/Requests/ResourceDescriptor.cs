@@ -36,6 +36,9 @@ public sealed record ResourceDescriptor
     /// <summary><c>pods</c> or <c>deployments.apps</c>, as error messages name it.</summary>
     public string QualifiedResource => Type.GroupResource.ToString();
 
+    /// <summary>The feature gate without which the resource is not served; null if it needs none.</summary>
+    public string? Gate { get; init; }
+
     public ResourceStrategy Strategy { get; init; } = new();
 
     public Printing.TablePrinter Printer { get; init; } = Printing.TablePrinter.NameAndAge;

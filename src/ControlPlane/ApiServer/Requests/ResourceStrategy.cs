@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.ApiServer.Requests;
 
@@ -20,6 +21,9 @@ public class ResourceStrategy
     /// </summary>
     public virtual IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } =
         new Dictionary<string, Func<JsonElement, string>>(StringComparer.Ordinal);
+
+    /// <summary>The fields that exist only with a feature gate.</summary>
+    public virtual IReadOnlyList<GatedField> GatedFields => [];
 
     /// <summary>PUT to a name that does not exist creates the object. Apply always does.</summary>
     public virtual bool AllowCreateOnUpdate => false;
@@ -54,11 +58,17 @@ public class ResourceStrategy
     /// <summary>The status that a new object is given in place of what the client sent; null keeps that.</summary>
     public virtual JsonObject? CreateStatus(RequestContext c) => c.Resource.Subresource("status") is null ? null : [];
 
-    /// <summary>Drops the fields of features that Kubernetes disables by default, unless the stored object uses them.</summary>
+    /// <summary>Drops the fields of features that are disabled, unless the stored object uses them.</summary>
     /// <param name="old">Null for a new object.</param>
-    public virtual void DropDisabledFields(ApiObject obj, ApiObject? old)
+    public virtual void DropDisabledFields(RequestContext c, ApiObject obj, ApiObject? old)
     {
+        FeatureSet features = c.Gates;
+        foreach (GatedField field in GatedFields)
+            field.Drop(features, obj, old);
     }
+
+    /// <summary>The strategy of a server with these features, for what cannot depend on a request, such as defaults.</summary>
+    public virtual ResourceStrategy With(FeatureSet features) => this;
 
     /// <summary>Whether a controller compares the object with its owner, so that it must keep what the owner is stored with.</summary>
     public virtual bool MustMatchOwner(ApiObject obj) => false;

@@ -14,7 +14,7 @@ internal sealed partial class ApiEnablement
 
     /// <summary>Groups of Kubernetes that have no stable version.</summary>
     private static readonly string[] UnservedGroups =
-        ["extensions", "imagepolicy.k8s.io", "internal.apiserver.k8s.io", "storagemigration.k8s.io"];
+        ["extensions", "imagepolicy.k8s.io", "internal.apiserver.k8s.io"];
 
     /// <summary>The keys of the core group start with a slash.</summary>
     private readonly Dictionary<string, bool> _settings = new(StringComparer.Ordinal);

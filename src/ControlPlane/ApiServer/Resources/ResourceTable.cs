@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources;
 
@@ -50,6 +51,8 @@ public static class ResourceTable
         Batch.CronJobResource.Descriptor,
         Batch.JobResource.Descriptor,
         Certificates.CertificateSigningRequestResource.Descriptor,
+        Certificates.ClusterTrustBundleResource.Descriptor,
+        Certificates.PodCertificateRequestResource.Descriptor,
         Coordination.LeaseResource.Descriptor,
         Discovery.EndpointSliceResource.Descriptor,
         Events.EventResource.Descriptor,
@@ -67,6 +70,7 @@ public static class ResourceTable
         Rbac.RoleBindingResource.Descriptor,
         Rbac.RoleResource.Descriptor,
         Devices.DeviceClassResource.Descriptor,
+        Devices.DeviceTaintRuleResource.Descriptor,
         Devices.ResourceClaimResource.Descriptor,
         Devices.ResourceClaimTemplateResource.Descriptor,
         Devices.ResourceSliceResource.Descriptor,
@@ -77,8 +81,17 @@ public static class ResourceTable
         Storage.StorageClassResource.Descriptor,
         Storage.VolumeAttachmentResource.Descriptor,
         Storage.VolumeAttributesClassResource.Descriptor,
+        StorageMigration.StorageVersionMigrationResource.Descriptor,
     ];
 
     /// <summary>Kinds the server keeps for itself: stored and cached like the others, served to no one.</summary>
     public static IReadOnlyList<ResourceDescriptor> Internal { get; } = [Services.NodePortClaim.Descriptor];
+
+    /// <summary>The resources as a server with these features has them, including those that it does not serve.</summary>
+    public static IReadOnlyList<ResourceDescriptor> For(FeatureSet features) =>
+    [
+        .. from resource in All
+           let strategy = resource.Strategy.With(features)
+           select strategy == resource.Strategy ? resource : resource with { Strategy = strategy },
+    ];
 }

@@ -15,7 +15,7 @@ public sealed class SuiteFlagsTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
-    [InlineData("--feature-gates=WatchList=true,kube:SidecarContainers=true, HPAScaleToZero=false,AllAlpha=false")]
+    [InlineData("--feature-gates=WatchList=true,kube:NodeSwap=true, HPAScaleToZero=false,AllAlpha=false")]
     [InlineData("--feature-gates=MaxUnavailableStatefulSet=true,MemoryQoS=true,APIServerIdentity=false")]
     [InlineData("--feature-gates=MaxUnavailableStatefulSet=false,VolumeLimitScaling=true")]
     [InlineData("--feature-gates=WatchList=false,WatchList=true")]
@@ -27,8 +27,8 @@ public sealed class SuiteFlagsTests : IDisposable
 
     [Theory]
     [InlineData("--feature-gates=Nope=true", "unrecognized feature gate: Nope")]
-    [InlineData("--feature-gates=SidecarContainers=false", "cannot set feature gate SidecarContainers to false, feature is locked to true")]
-    [InlineData("--feature-gates=HPAScaleToZero=true,WatchList=false", "HPAScaleToZero to true, .*; .* WatchList to false")]
+    [InlineData("--feature-gates=NodeSwap=false", "cannot set feature gate NodeSwap to false, feature is locked to true")]
+    [InlineData("--feature-gates=GenericWorkload=true,WatchList=false", "GenericWorkload to true, .*; .* WatchList to false")]
     [InlineData("--feature-gates=AllBeta=true", "AllBeta to true")]
     [InlineData("--feature-gates=WatchList", "missing bool value for WatchList")]
     [InlineData("--feature-gates=WatchList=yes", "invalid value of WatchList=yes")]

@@ -14,6 +14,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.ApiServer.Tests.Http;
 
@@ -75,7 +76,8 @@ public sealed class BodySenderTests : IHttpResponseBodyFeature, IHttpRequestLife
     public Task A_health_report_that_is_not_read_is_cut_off()
     {
         _http.Request.Path = "/healthz";
-        return AssertCutOffAsync(new PathRequests(new(), new(), [], null!, null!).TryHealthOrVersionAsync(_http).AsTask());
+        return AssertCutOffAsync(new PathRequests(new(), new(KubernetesVersion.Number), [], null!, null!)
+            .TryHealthOrVersionAsync(_http).AsTask());
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed class VersionHandlerTests
         using var body = new MemoryStream();
         var http = new DefaultHttpContext { Request = { Method = "GET", Path = "/version" }, Response = { Body = body } };
 
-        await new VersionHandler().TryHandleAsync(http);
+        await new VersionHandler(new Version(1, 37)).TryHandleAsync(http);
         await http.Response.BodyWriter.FlushAsync();
 
         Assert.Equal("0123abc", (string?)JsonNode.Parse(body.ToArray())!["gitCommit"]);

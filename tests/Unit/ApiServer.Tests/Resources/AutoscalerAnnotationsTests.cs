@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.ApiServer.Tests.Scenarios;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Resources.Autoscaling;
@@ -16,7 +17,8 @@ public sealed class AutoscalerAnnotationsTests
             [{"type":"Object","object":{"describedObject":{"kind":"Namespace","name":"x/../../y","apiVersion":"v1"},
               "metric":{"name":"m"},"target":{"type":"Value","value":"1"}}}]
             """;
-        FieldError error = Assert.Single(HorizontalPodAutoscalerResource.V1.Strategy.Validate(null!, new ApiObject(WithMetrics(Metrics))));
+        var resource = HorizontalPodAutoscalerResource.V1;
+        FieldError error = Assert.Single(resource.Strategy.Validate(Strategies.Context(resource), new ApiObject(WithMetrics(Metrics))));
         Assert.Equal("spec.metrics[0].object.describedObject.name", error.Path.ToString());
     }
 

@@ -24,16 +24,19 @@ public sealed class DisabledFeatureTests
         """
         {'schedulingGroup':{},'containers':[{'lifecycle':{'stopSignal':'SIGHUP'}}],
          'initContainers':[{'lifecycle':{'stopSignal':'SIGHUP','preStop':{}}}],
-         'volumes':[{'projected':{'sources':[{'clusterTrustBundle':{}},{'podCertificate':{}},{'secret':{}}]}}]}
+         'volumes':[{'projected':{'sources':[{'podCertificate':{'user':1}}],'defaultUser':1}}]}
         """,
-        "{'containers':[{}],'initContainers':[{'lifecycle':{'preStop':{}}}],'volumes':[{'projected':{'sources':[{},{},{'secret':{}}]}}]}");
+        """
+        {'containers':[{}],'initContainers':[{'lifecycle':{'preStop':{}}}],
+         'volumes':[{'projected':{'sources':[{'podCertificate':{}}]}}]}
+        """);
 
     [Theory]
     [InlineData("v1/pods", "{'status':#}", "{'nodeAllocatableResourceClaimStatuses':[{}]}", "{}")]
     [InlineData("v1/pods", "{'status':{'containerStatuses':[{'volumeMounts':[#]}]}}", "{'volumeStatus':{}}", "{}")]
     [InlineData("coordination.k8s.io/v1/leases", "{'spec':#}", "{'strategy':'a','preferredHolder':'b'}", "{}")]
     [InlineData("resource.k8s.io/v1/resourceslices", "{'spec':{'devices':[#]}}",
-        "{'nodeAllocatableResourceMappings':{'a':{}},'attributes':{'a':{'int':1,'ints':[1]},'b':{'strings':['c']}}}",
+        "{'nodeAllocatableResources':{'a':{}},'attributes':{'a':{'int':1,'ints':[1]},'b':{'strings':['c']}}}",
         "{'attributes':{'a':{'int':1},'b':{}}}")]
     public void Other_parts_lose_them(string resource, string around, string sent, string stored) => Check(resource, around, sent, stored);
 
@@ -74,7 +77,8 @@ public sealed class DisabledFeatureTests
     private static JsonObject Write(string resource, string sent, string? old)
     {
         var obj = new ApiObject(Json(sent));
-        Strategies.Named(resource).Strategy.DropDisabledFields(obj, old is null ? null : new ApiObject(Json(old)));
+        Strategies.Named(resource).Strategy
+            .DropDisabledFields(Strategies.Context(Strategies.Named(resource)), obj, old is null ? null : new ApiObject(Json(old)));
         return obj.Document;
     }
 

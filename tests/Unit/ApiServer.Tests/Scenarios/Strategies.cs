@@ -33,7 +33,7 @@ internal static class Strategies
         DocumentRules.Initialize(c, obj);
         DocumentRules.Default(c.Resource, obj);
         await c.Resource.Strategy.BeginCreateAsync(c, obj, CancellationToken.None);
-        c.Resource.Strategy.DropDisabledFields(obj, null);
+        c.Resource.Strategy.DropDisabledFields(c, obj, null);
         c.Resource.Strategy.PrepareForCreate(c, obj);
         return obj.Document;
     }
@@ -57,7 +57,7 @@ internal static class Strategies
         try
         {
             DocumentRules.Default(c.Resource, obj);
-            c.Resource.Strategy.DropDisabledFields(obj, old);
+            c.Resource.Strategy.DropDisabledFields(c, obj, old);
             if (c.Subresource.Length == 0)
             {
                 await c.Resource.Strategy.BeginUpdateAsync(c, obj, old, CancellationToken.None);

@@ -16,8 +16,14 @@ internal static class SignerPermission
         CancellationToken cancellationToken)
     {
         string signer = a.OldObject!.As<CertificateSigningRequest>().Spec?.SignerName ?? "";
-        if (!await MayAsync(signer) && !await MayAsync(signer.Split('/')[0] + "/*"))
+        if (!await IsGrantedAsync(authorizer, a, verb, signer, cancellationToken))
             throw a.Forbidden($"user not permitted to {verb} requests with signerName \"{signer}\"");
+    }
+
+    public static async ValueTask<bool> IsGrantedAsync(IAuthorizer authorizer, AdmissionAttributes a, string verb, string signer,
+        CancellationToken cancellationToken)
+    {
+        return await MayAsync(signer) || await MayAsync(signer.Split('/')[0] + "/*");
 
         async ValueTask<bool> MayAsync(string name)
         {

@@ -47,6 +47,9 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
             case ("storage.k8s.io", "csinodes", _): DemandOwnName(a, node, "CSINode"); break;
             case ("resource.k8s.io", "resourceslices", _): CheckSlice(a, node); break;
             case ("certificates.k8s.io", "certificatesigningrequests", ""): CheckSigningRequest(a, node); break;
+            case ("certificates.k8s.io", "podcertificaterequests", _):
+                await new PodCertificateRequests(a, node, authorizer).CheckAsync(cancellationToken);
+                break;
         }
     }
 

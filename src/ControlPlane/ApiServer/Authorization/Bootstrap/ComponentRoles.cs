@@ -28,7 +28,7 @@ internal static class ComponentRoles
             $"{Rules.Read} | storage.k8s.io | csidrivers",
             $"{Rules.Read} | storage.k8s.io | csistoragecapacities",
             $"{Rules.Read} | storage.k8s.io | volumeattachments",
-            $"{Rules.Read} | resource.k8s.io | deviceclasses resourceslices",
+            $"{Rules.Read} | resource.k8s.io | deviceclasses devicetaintrules resourceslices",
             $"create delete {Rules.Read} patch update | resource.k8s.io | resourceclaims",
             $"{Rules.Read} patch update | resource.k8s.io | resourceclaims/status",
             "patch update | resource.k8s.io | resourceclaims/binding",

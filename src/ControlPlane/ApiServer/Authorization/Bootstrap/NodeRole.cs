@@ -23,6 +23,8 @@ internal static class NodeRole
         "get | core | persistentvolumeclaims persistentvolumes",
         "get | core | endpoints",
         "create get list watch | certificates.k8s.io | certificatesigningrequests",
+        "get list watch | certificates.k8s.io | clustertrustbundles",
+        "create get list watch | certificates.k8s.io | podcertificaterequests",
         "create delete get patch update | coordination.k8s.io | leases",
         "get | storage.k8s.io | volumeattachments",
         "create | core | serviceaccounts/token",

@@ -35,6 +35,7 @@ internal static class StandardBindings
         new("system:kube-controller-manager", "system:kube-controller-manager", [User(ControllerManager)]),
         new("system:mk-cloud-controller-manager", CloudManager, [User(CloudManager)]),
         new("system:kube-dns", "system:kube-dns", [Account("kube-dns")]),
+        new("system:cluster-trust-bundle-discovery", "system:cluster-trust-bundle-discovery", [Group("system:serviceaccounts")]),
         new("system:service-account-issuer-discovery", "system:service-account-issuer-discovery", [Group("system:serviceaccounts")]),
         // The controller manager uses its own identity for all controllers, so it needs the role of each controller too.
         .. ControllerRoles.Names.Select(

@@ -52,6 +52,7 @@ internal static class UserRoles
         new("system:monitoring", Rules.Of(
             "get | /healthz /healthz/* /livez /livez/* /metrics /metrics/slis /readyz /readyz/*",
             "get | core | nodes/metrics")),
+        new("system:cluster-trust-bundle-discovery", Rules.Of($"{Rules.Read} | certificates.k8s.io | clustertrustbundles")),
         new("system:service-account-issuer-discovery", Rules.Of(
             "get | /.well-known/openid-configuration /.well-known/openid-configuration/ /openid/v1/jwks /openid/v1/jwks/")),
     ];

@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api.Selectors;
+using MiniKube.Machinery.Api.Types.Certificates;
 using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Api.Types.Storage;
@@ -41,6 +42,7 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
             ("storage.k8s.io", "volumeattachments") => await AttachmentAsync(a, node, cancellationToken),
             ("resource.k8s.io", "resourceclaims") => await RelatedAsync(a, node, ["get"], "", cancellationToken),
             ("resource.k8s.io", "resourceslices") => await SliceAsync(a, node, cancellationToken),
+            ("certificates.k8s.io", "podcertificaterequests") => await CertificateRequestAsync(a, node, cancellationToken),
             ("coordination.k8s.io", "leases") =>
                 OwnNamed(a, node, "kube-node-lease", "lease", ["get", "create", "update", "patch", "delete"]),
             ("storage.k8s.io", "csinodes") => OwnNamed(a, node, "", "CSINode", ["get", "create", "update", "patch", "delete"]),
@@ -131,6 +133,25 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
                 var slices = await objects.FreshSnapshotAsync(objects.Resource(a.Group, a.Resource), cancellationToken);
                 return Related(slices.Find("", a.Name)?.As<ResourceSlice>().Spec?.NodeName == node, node);
             default: return AuthorizationDecision.NoOpinion();
+        }
+    }
+
+    private async ValueTask<AuthorizationDecision> CertificateRequestAsync(AuthorizationAttributes a, string node,
+        CancellationToken cancellationToken)
+    {
+        if (a.Subresource.Length > 0)
+            return AuthorizationDecision.NoOpinion("nodes may not access the status subresource of PodCertificateRequests");
+        switch (a.Verb)
+        {
+            case "create": return AuthorizationDecision.Allow();
+            case "get":
+                var requests = await objects.FreshSnapshotAsync(objects.Resource(a.Group, a.Resource), cancellationToken);
+                return Related(requests.Find(a.Namespace, a.Name)?.As<PodCertificateRequest>().Spec?.NodeName == node, node);
+            case "list" or "watch":
+                return FieldSelector.RequiredValue(a.FieldSelector, "spec.nodeName") == node
+                    ? AuthorizationDecision.Allow()
+                    : AuthorizationDecision.NoOpinion("can only list/watch podcertificaterequests with nodeName field selector");
+            default: return AuthorizationDecision.NoOpinion($"nodes may not {a.Verb} podcertificaterequests");
         }
     }
 

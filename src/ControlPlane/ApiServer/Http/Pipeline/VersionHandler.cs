@@ -9,7 +9,8 @@ using MiniKube.Machinery.Hosting.Release;
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
 /// <summary>GET /version.</summary>
-public sealed class VersionHandler : IPathHandler
+/// <param name="emulated">The release whose gates and kinds the server has.</param>
+public sealed class VersionHandler(Version emulated) : IPathHandler
 {
     public const string GitVersion = KubernetesVersion.Git;
 
@@ -18,9 +19,9 @@ public sealed class VersionHandler : IPathHandler
         ["major"] = KubernetesVersion.Major,
         ["minor"] = KubernetesVersion.Minor,
         ["emulationMajor"] = KubernetesVersion.Major,
-        ["emulationMinor"] = KubernetesVersion.Minor,
+        ["emulationMinor"] = $"{emulated.Minor}",
         ["minCompatibilityMajor"] = KubernetesVersion.Major,
-        ["minCompatibilityMinor"] = $"{KubernetesVersion.Number.Minor - 1}",
+        ["minCompatibilityMinor"] = $"{emulated.Minor - 1}",
         ["gitVersion"] = GitVersion,
         ["gitCommit"] = BuildInfo.GitCommit,
         ["gitTreeState"] = "", // the build does not check for uncommitted changes

@@ -26,7 +26,8 @@ public static class ListResponse
         int piecesPerSend = 1)
     {
         ObjectResponse.AddWarnings(request.Http, request.Context);
-        var writer = new ObjectWriter(request.Resource, format, ObjectResponse.Include(request.Http), request.Context.Time);
+        var printer = format.Form == ObjectForm.Table ? request.Resource.Printer.ForList(page.Items) : null;
+        var writer = new ObjectWriter(request.Resource, format, ObjectResponse.Include(request.Http), request.Context.Time, printer);
         long size = page.Items.Sum(i => (long)i.JsonLength + 1);
         if (request.Context.Audit is { } audit && audit.TakesResponse(size))
             audit.SetResponse(Whole(writer, page, size));

@@ -152,6 +152,14 @@ public sealed class FieldErrors(RequestContext? request = null) : List<FieldErro
             Invalid(path, InternalValue.Of(now), Immutable);
     }
 
+    /// <summary>As <see cref="SameJson"/>, for the fields whose error in Kubernetes does not show the value.</summary>
+    public void Unchanged<T>(FieldPath path, T now, T before)
+        where T : class?
+    {
+        if (!JsonEquality.Same(now, before))
+            Invalid(path, null, Immutable);
+    }
+
     public void Same(FieldPath path, string? now, string? before)
     {
         if (!string.Equals(now ?? "", before ?? "", StringComparison.Ordinal))

@@ -45,7 +45,7 @@ public sealed class ValidatingAdmissionPolicyBindingStrategy : TypedStrategy<Val
             if (spec.ValidationActions.Take(i).Contains(action)) errors.Duplicate(at.Index(i), action);
         }
 
-        if (spec.ValidationActions.Count == 0) errors.Required(at, "at least one validation action is required");
+        if (spec.ValidationActions.Count == 0) errors.Required(at);
         if (spec.ValidationActions.Contains("Deny") && spec.ValidationActions.Contains("Warn"))
             errors.Invalid(at, MatchRules.List(spec.ValidationActions),
                 "must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)");

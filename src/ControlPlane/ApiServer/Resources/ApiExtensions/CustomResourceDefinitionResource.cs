@@ -17,6 +17,7 @@ public static class CustomResourceDefinitionResource
     {
         Type = BuiltInResources.Of<CustomResourceDefinition>(),
         Strategy = new CustomResourceDefinitionStrategy(),
+        Printer = new DefinitionTable(),
         StoragePrefix = "apiextensions.k8s.io/customresourcedefinitions",
         StatusKeepsMetadata = true,
     };

@@ -30,7 +30,7 @@ public sealed class DaemonSetStrategy : DefaultingStrategy<DaemonSet>
 
     public override bool TracksGeneration => true;
 
-    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => DisabledPodFeatures.OfWorkload.Drop(obj, old);
+    public override IReadOnlyList<GatedField> GatedFields => GatedPodFields.OfWorkload;
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
         PodWarnings.Of(obj.As<DaemonSet>().Spec?.Template, Spec);

@@ -28,7 +28,7 @@ public sealed class DeploymentStrategyRules : DefaultingStrategy<Deployment>
 
     public override bool TracksGeneration => true;
 
-    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => DisabledPodFeatures.OfWorkload.Drop(obj, old);
+    public override IReadOnlyList<GatedField> GatedFields => GatedPodFields.OfWorkload;
 
     public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
 

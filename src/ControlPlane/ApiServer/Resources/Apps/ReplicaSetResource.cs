@@ -31,10 +31,12 @@ public sealed class ReplicaSetStrategy : DefaultingStrategy<ReplicaSet>
     /// that is now dropped or rounded would not recognize its new replica set, and create others without end.</summary>
     public override bool MustMatchOwner(ApiObject obj) => obj.As<ReplicaSet>().ControllerRef is not null;
 
-    public override void DropDisabledFields(ApiObject obj, ApiObject? old)
+    public override IReadOnlyList<GatedField> GatedFields => GatedPodFields.OfWorkload;
+
+    public override void DropDisabledFields(RequestContext c, ApiObject obj, ApiObject? old)
     {
         if (!MustMatchOwner(obj))
-            DisabledPodFeatures.OfWorkload.Drop(obj, old);
+            base.DropDisabledFields(c, obj, old);
     }
 
     public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);

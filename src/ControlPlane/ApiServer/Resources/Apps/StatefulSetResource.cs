@@ -10,6 +10,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Apps;
 
@@ -26,15 +27,17 @@ public static class StatefulSetResource
 /// <summary>The parts of a stateful set that determine names and storage are immutable.</summary>
 public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
 {
-    private const string OnlyThese =
-        "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', "
-            + "'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
-
     private static readonly StatefulSetPersistentVolumeClaimRetentionPolicy Keep = new() { WhenDeleted = "Retain", WhenScaled = "Retain" };
 
     public override bool TracksGeneration => true;
 
-    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => DisabledPodFeatures.OfWorkload.Drop(obj, old);
+    public override IReadOnlyList<GatedField> GatedFields { get; } =
+        [.. GatedPodFields.OfWorkload, new(Gates.MaxUnavailableStatefulSet, "spec.updateStrategy.rollingUpdate.maxUnavailable")];
+
+    private bool HasMaxUnavailable { get; init; } = true;
+
+    public override ResourceStrategy With(FeatureSet features) =>
+        features.IsEnabled(Gates.MaxUnavailableStatefulSet) ? this : new StatefulSetStrategy { HasMaxUnavailable = false };
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)
     {
@@ -64,6 +67,8 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
             obj = obj with { Spec = spec = spec with { VolumeClaimTemplates = claims } };
         PodTemplateSpec? template = PodDefaults.OfTemplate(spec.Template);
         StatefulSetUpdateStrategy strategy = Default(spec.UpdateStrategy ?? new StatefulSetUpdateStrategy());
+        if (HasMaxUnavailable && strategy is { Type: "RollingUpdate", RollingUpdate: { MaxUnavailable: null } rolling })
+            strategy = strategy with { RollingUpdate = rolling with { MaxUnavailable = 1 } };
         return ReferenceEquals(template, spec.Template) && ReferenceEquals(strategy, spec.UpdateStrategy)
             && spec.PersistentVolumeClaimRetentionPolicy is not null
             ? obj
@@ -127,18 +132,12 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
         CheckClaimNames(obj.Spec, errors);
         if (obj.Spec is not { } now || old.Spec is not { } was)
             return;
-        StatefulSetSpec allowed = was with
-        {
-            Replicas = now.Replicas,
-            Ordinals = now.Ordinals,
-            Template = now.Template,
-            UpdateStrategy = now.UpdateStrategy,
-            RevisionHistoryLimit = now.RevisionHistoryLimit,
-            PersistentVolumeClaimRetentionPolicy = now.PersistentVolumeClaimRetentionPolicy,
-            MinReadySeconds = now.MinReadySeconds,
-        };
-        if (!JsonEquality.Same(now, allowed))
-            errors.Forbidden(Spec, OnlyThese);
+        errors.SameJson(Spec.Child("selector"), now.Selector, was.Selector);
+        if (!JsonEquality.Same(was with { VolumeClaimTemplates = now.VolumeClaimTemplates }, was))
+            errors.Invalid(Spec.Child("volumeClaimTemplates"), InternalValue.OfEach(now.VolumeClaimTemplates ?? []),
+                FieldErrors.Immutable);
+        errors.Same(Spec.Child("serviceName"), now.ServiceName, was.ServiceName);
+        errors.Same(Spec.Child("podManagementPolicy"), now.PodManagementPolicy, was.PodManagementPolicy);
     }
 
     /// <summary>

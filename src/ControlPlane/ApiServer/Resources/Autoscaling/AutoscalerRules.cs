@@ -12,10 +12,12 @@ internal static class AutoscalerRules
 
     private static FieldPath Spec { get; } = FieldPath.Of("spec");
 
-    public static void CheckSize(int? min, int max, FieldErrors errors)
+    public static void CheckSize(int? min, int max, bool mayBeZero, FieldErrors errors)
     {
-        if (min < 1)
-            errors.Invalid(Spec.Child("minReplicas"), min, "must be greater than or equal to 1");
+        if (min < 0)
+            errors.Invalid(Spec.Child("minReplicas"), min, $"must be greater than or equal to {(mayBeZero ? 0 : 1)}");
+        if (min == 0 && !mayBeZero)
+            errors.InvalidIfNew(Spec.Child("minReplicas"), min, "must be greater than or equal to 1");
         if (max == 0)
             errors.Required(Spec.Child("maxReplicas"), "must be set and greater than 0");
         if (max < 0)

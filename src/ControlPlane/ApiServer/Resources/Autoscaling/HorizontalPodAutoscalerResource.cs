@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Workloads;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Autoscaling;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Autoscaling;
 
@@ -28,10 +29,15 @@ public static class HorizontalPodAutoscalerResource
 }
 
 /// <summary>The defaults: 80 % CPU, and the usual rates if there is a behavior.</summary>
-public sealed class HorizontalPodAutoscalerStrategy : DefaultingStrategy<HorizontalPodAutoscaler>
+public sealed class HorizontalPodAutoscalerStrategy(bool hasGeneration = true) : DefaultingStrategy<HorizontalPodAutoscaler>
 {
     private const int DefaultUtilization = 80;
     private const int Period = 15;
+
+    public override bool TracksGeneration => hasGeneration;
+
+    public override ResourceStrategy With(FeatureSet features) =>
+        features.IsEnabled(Gates.HPAGeneration) ? this : new HorizontalPodAutoscalerStrategy(hasGeneration: false);
 
     protected override HorizontalPodAutoscaler Default(HorizontalPodAutoscaler obj)
     {
@@ -50,20 +56,23 @@ public sealed class HorizontalPodAutoscalerStrategy : DefaultingStrategy<Horizon
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
         WorkloadRules.StatusCounts(obj, except: "observedGeneration");
 
-    protected override void Validate(RequestContext c, HorizontalPodAutoscaler obj, FieldErrors errors) => Check(obj, errors);
+    protected override void Validate(RequestContext c, HorizontalPodAutoscaler obj, FieldErrors errors) => Check(c, obj, errors);
 
-    internal static void Check(HorizontalPodAutoscaler obj, FieldErrors errors)
+    internal static void Check(RequestContext c, HorizontalPodAutoscaler obj, FieldErrors errors)
     {
         if (obj.Spec is not { } spec)
         {
             errors.Required(Spec.Child("scaleTargetRef"));
             return;
         }
-        AutoscalerRules.CheckSize(spec.MinReplicas, spec.MaxReplicas, errors);
+        AutoscalerRules.CheckSize(spec.MinReplicas, spec.MaxReplicas, c.Gates.IsEnabled(Gates.HPAScaleToZero), errors);
         AutoscalerRules.CheckTarget(spec.ScaleTargetRef, Spec.Child("scaleTargetRef"), errors);
         errors.TooMany(Spec.Child("metrics"), spec.Metrics?.Count, OwnLimits.AutoscalerMetrics);
         for (int i = 0; i < (spec.Metrics?.Count ?? 0); i++)
             MetricRules.Check(spec.Metrics![i], Spec.Child("metrics").Index(i), errors);
+        if (spec.MinReplicas == 0 && spec.Metrics?.Any(metric => metric.Type is "Object" or "External") != true)
+            errors.Forbidden(Spec.Child("metrics"),
+                "must specify at least one Object or External metric to support scaling to zero replicas");
         AutoscalerRules.CheckBehavior(spec.Behavior?.ScaleUp, Spec.Child("behavior").Child("scaleUp"), errors);
         AutoscalerRules.CheckBehavior(spec.Behavior?.ScaleDown, Spec.Child("behavior").Child("scaleDown"), errors);
     }
@@ -89,12 +98,24 @@ public sealed class HorizontalPodAutoscalerStrategy : DefaultingStrategy<Horizon
         };
 }
 
-public sealed class HorizontalPodAutoscalerV1Strategy : DefaultingStrategy<HorizontalPodAutoscalerV1>
+public sealed class HorizontalPodAutoscalerV1Strategy(bool hasGeneration = true) : DefaultingStrategy<HorizontalPodAutoscalerV1>
 {
+    public override bool TracksGeneration => hasGeneration;
+
+    public override ResourceStrategy With(FeatureSet features) =>
+        features.IsEnabled(Gates.HPAGeneration) ? this : new HorizontalPodAutoscalerV1Strategy(hasGeneration: false);
+
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {
         base.PrepareForUpdate(c, obj, old);
         KeepOtherPart(obj, old, writesStatus: false);
+
+        // A part of the spec is in annotations.
+        if (hasGeneration && !JsonEquality.Same(SpecOf(obj), SpecOf(old)))
+            obj.Metadata.Generation = (old.Metadata.Generation ?? 0) + 1;
+
+        static HorizontalPodAutoscalerSpec? SpecOf(ApiObject one) =>
+            HorizontalPodAutoscalerForm.ToV2(one.As<HorizontalPodAutoscalerV1>()).Spec;
     }
 
     public override void PrepareForSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
@@ -115,7 +136,7 @@ public sealed class HorizontalPodAutoscalerV1Strategy : DefaultingStrategy<Horiz
         if (obj.Spec?.TargetCPUUtilizationPercentage is < 1 and var percentage)
             errors.Invalid(Spec.Child("targetCPUUtilizationPercentage"), percentage, "must be greater than 0");
         else
-            HorizontalPodAutoscalerStrategy.Check(HorizontalPodAutoscalerForm.ToV2(obj), errors);
+            HorizontalPodAutoscalerStrategy.Check(c, HorizontalPodAutoscalerForm.ToV2(obj), errors);
     }
 
     private static void KeepOtherPart(ApiObject obj, ApiObject old, bool writesStatus)

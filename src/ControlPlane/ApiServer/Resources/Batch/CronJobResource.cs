@@ -28,7 +28,7 @@ public sealed class CronJobStrategy : DefaultingStrategy<CronJob>
 
     public override bool TracksGeneration => true;
 
-    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => DisabledPodFeatures.OfCronJob.Drop(obj, old);
+    public override IReadOnlyList<GatedField> GatedFields => GatedPodFields.OfCronJob;
 
     public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
 

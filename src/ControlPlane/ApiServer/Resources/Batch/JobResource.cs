@@ -36,7 +36,7 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
             StringComparer.Ordinal)
         { ["status.successful"] = Selectable.Of("status.succeeded=0")["status.succeeded"] };
 
-    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => DisabledPodFeatures.OfWorkload.Drop(obj, old);
+    public override IReadOnlyList<GatedField> GatedFields => GatedPodFields.OfJob;
 
     public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
 

@@ -18,13 +18,15 @@ public static class LeaseResource
 
 public sealed class LeaseStrategy : TypedStrategy<Lease>
 {
-    private static readonly DisabledFeature[] CoordinatedElection = [new("spec.strategy"), new("spec.preferredHolder")];
-
     public override bool AllowCreateOnUpdate => true;
 
     public override bool AllowUnconditionalUpdate => false;
 
-    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => Array.ForEach(CoordinatedElection, f => f.Drop(obj, old));
+    public override IReadOnlyList<GatedField> GatedFields { get; } =
+    [
+        new("CoordinatedLeaderElection", "spec.strategy"),
+        new("CoordinatedLeaderElection", "spec.preferredHolder"),
+    ];
 
     protected override void Validate(RequestContext c, Lease obj, FieldErrors errors)
     {

@@ -32,6 +32,9 @@ public static class NodeResource
 /// <summary>A kubelet creates its node with a status. The address ranges and the provider id can be set only once.</summary>
 public sealed class NodeStrategy : DefaultingStrategy<Node>
 {
+    public override IReadOnlyList<GatedField> GatedFields { get; } =
+        [new("InPlacePodVerticalScalingSchedulerPreemption", "spec.podPreemptionPolicy")];
+
     public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } =
         Selectable.Of("spec.unschedulable=false");
 
@@ -89,7 +92,8 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
         if (old.Spec?.PodCIDRs is { Count: > 0 } ranges && !ranges.SequenceEqual(obj.Spec?.PodCIDRs ?? [], StringComparer.Ordinal))
             errors.Forbidden(Spec.Child("podCIDRs"), "node updates may not change podCIDR except from \"\" to valid");
         if (old.Spec?.ProviderID is { Length: > 0 } id && id != obj.Spec?.ProviderID)
-            errors.Forbidden(Spec.Child("providerID"), "node updates may not change providerID except from \"\" to valid");
+            errors.Invalid(Spec.Child("providerID"), null,
+                $"field cannot be {(string.IsNullOrEmpty(obj.Spec?.ProviderID) ? "cleared" : "modified")} once set");
     }
 
     private static (string Member, IReadOnlyDictionary<string, Quantity>? Amounts)[] ResourceLists(NodeStatus? status) =>

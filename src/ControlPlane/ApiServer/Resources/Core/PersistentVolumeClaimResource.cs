@@ -33,8 +33,11 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
         ClaimRules.CheckStatus(obj.As<PersistentVolumeClaim>().Status, FieldPath.Of("status"))
             .Concat(CheckClassAnnotation(obj.As<PersistentVolumeClaim>(), old.As<PersistentVolumeClaim>()));
 
-    public override void DropDisabledFields(ApiObject obj, ApiObject? old)
+    public override IReadOnlyList<GatedField> GatedFields { get; } = [new("CSIVolumeHealth", "status.healthStatus")];
+
+    public override void DropDisabledFields(RequestContext c, ApiObject obj, ApiObject? old)
     {
+        base.DropDisabledFields(c, obj, old);
         PersistentVolumeClaim claim = obj.As<PersistentVolumeClaim>();
         if (claim.Spec is { } spec and not { DataSource: null, DataSourceRef: null })
             obj.Set(claim with { Spec = DataSources.InBothForms(DataSources.Supported(spec, old?.As<PersistentVolumeClaim>().Spec)) });

@@ -22,7 +22,7 @@ public sealed class PodTemplateStrategy : DefaultingStrategy<PodTemplate>
 {
     public override bool TracksGeneration => true;
 
-    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => DisabledPodFeatures.OfPodTemplate.Drop(obj, old);
+    public override IReadOnlyList<GatedField> GatedFields => GatedPodFields.OfPodTemplate;
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
         PodWarnings.Of(obj.As<PodTemplate>().Template, FieldPath.Root);

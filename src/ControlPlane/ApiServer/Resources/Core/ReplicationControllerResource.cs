@@ -29,7 +29,7 @@ public sealed class ReplicationControllerStrategy : DefaultingStrategy<Replicati
 {
     public override bool TracksGeneration => true;
 
-    public override void DropDisabledFields(ApiObject obj, ApiObject? old) => DisabledPodFeatures.OfWorkload.Drop(obj, old);
+    public override IReadOnlyList<GatedField> GatedFields => GatedPodFields.OfWorkload;
 
     public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => PodWarnings.OfName(obj, old);
 

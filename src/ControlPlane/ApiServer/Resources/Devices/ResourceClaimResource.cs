@@ -23,6 +23,13 @@ public static class ResourceClaimResource
 /// <summary>The spec of a claim is immutable, and so is an allocation until it is removed.</summary>
 public sealed class ResourceClaimStrategy : ClaimStrategy<ResourceClaim>
 {
+    public override IReadOnlyList<GatedField> GatedFields { get; } =
+    [
+        new("DRADerivedAttributes", "spec.devices.requests.*.exactly.derivedAttributes",
+            "spec.devices.requests.*.firstAvailable.*.derivedAttributes"),
+        new("DRAOptionalNodeOperations", "status.allocation.devices.results.*.skipNodeOperations"),
+    ];
+
     public override ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken) =>
         DeviceClaimRules.AuthorizeAsync(c, DeviceClaimRules.AdminAccess(Spec, obj.As<ResourceClaim>().Spec?.Devices), cancellationToken);
 

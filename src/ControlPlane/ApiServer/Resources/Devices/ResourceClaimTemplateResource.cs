@@ -19,6 +19,12 @@ public static class ResourceClaimTemplateResource
 /// <summary>The spec of a template is immutable.</summary>
 public sealed class ResourceClaimTemplateStrategy : ClaimStrategy<ResourceClaimTemplate>
 {
+    public override IReadOnlyList<GatedField> GatedFields { get; } =
+    [
+        new("DRADerivedAttributes", "spec.spec.devices.requests.*.exactly.derivedAttributes",
+            "spec.spec.devices.requests.*.firstAvailable.*.derivedAttributes"),
+    ];
+
     public override ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken) =>
         DeviceClaimRules.AuthorizeAsync(
             c, DeviceClaimRules.AdminAccess(Spec.Child("spec"), obj.As<ResourceClaimTemplate>().Spec?.Spec?.Devices), cancellationToken);

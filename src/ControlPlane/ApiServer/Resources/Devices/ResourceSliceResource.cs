@@ -21,21 +21,20 @@ public static class ResourceSliceResource
 /// <summary>Driver, pool and node of a slice are immutable.</summary>
 public sealed class ResourceSliceStrategy : TypedStrategy<ResourceSlice>
 {
-    private static readonly DisabledFeature NodeAllocatable = new("spec.devices.*.nodeAllocatableResourceMappings");
-
-    private static readonly DisabledFeature ListAttributes = new("spec.devices.*.attributes.*.ints", "spec.devices.*.attributes.*.bools",
-        "spec.devices.*.attributes.*.strings", "spec.devices.*.attributes.*.versions");
-
     public override bool TracksGeneration => true;
 
     public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } =
         Selectable.Of("spec.nodeName", "spec.driver", "spec.pool.name");
 
-    public override void DropDisabledFields(ApiObject obj, ApiObject? old)
-    {
-        ListAttributes.Drop(obj, old);
-        NodeAllocatable.Drop(obj, old);
-    }
+    public override IReadOnlyList<GatedField> GatedFields { get; } =
+    [
+        new("DRAListTypeAttributes", "spec.devices.*.attributes.*.ints", "spec.devices.*.attributes.*.bools",
+            "spec.devices.*.attributes.*.strings", "spec.devices.*.attributes.*.versions"),
+        new("DRANodeAllocatableResources", "spec.devices.*.nodeAllocatableResources"),
+        new("DRADeviceCompatibilityGroups", "spec.devices.*.consumesCounters.*.compatibilityGroups"),
+        new("DRAPartitionableDevicesType", "spec.partitionTypeAttribute"),
+        new("DRAOptionalNodeOperations", "spec.skipNodeOperations"),
+    ];
 
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {

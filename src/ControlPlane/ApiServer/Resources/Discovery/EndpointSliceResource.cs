@@ -61,7 +61,7 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
     {
         FieldPath addresses = path.Child("addresses");
         if (endpoint.Addresses.Count == 0)
-            errors.Required(addresses, "must contain at least 1 address");
+            errors.Required(addresses);
         if (endpoint.Addresses.Count > MaxAddresses)
             errors.Add(FieldError.TooMany(addresses, endpoint.Addresses.Count, MaxAddresses));
         Func<string, string?> format = text => CheckFormat(text, addressType);

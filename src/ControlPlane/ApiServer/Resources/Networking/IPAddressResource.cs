@@ -38,6 +38,6 @@ public sealed class IPAddressStrategy : TypedStrategy<IPAddress>
     protected override void ValidateUpdate(RequestContext c, IPAddress obj, IPAddress old, FieldErrors errors)
     {
         Validate(c, obj, errors);
-        errors.SameJson(Spec.Child("parentRef"), obj.Spec?.ParentRef, old.Spec?.ParentRef);
+        errors.Unchanged(Spec.Child("parentRef"), obj.Spec?.ParentRef, old.Spec?.ParentRef);
     }
 }

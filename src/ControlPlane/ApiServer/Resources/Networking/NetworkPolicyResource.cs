@@ -79,7 +79,7 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
             errors.Invalid(path.Child("endPort"), end,
                 $"may not be specified when `port` is {(port.Port is null ? "not specified" : "non-numeric")}");
         else if (end < first.Int)
-            errors.Invalid(path.Child("endPort"), first.Int, "must be greater than or equal to `port`");
+            errors.Invalid(path.Child("endPort"), end, "must be greater than or equal to `port`");
         errors.Port(path.Child("endPort"), end);
     }
 

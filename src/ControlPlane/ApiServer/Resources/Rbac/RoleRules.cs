@@ -50,7 +50,7 @@ internal static class RoleRules
     private static void Check(PolicyRule rule, bool isNamespaced, FieldPath path, FieldErrors errors)
     {
         if (rule.Verbs.Count == 0)
-            errors.Required(path.Child("verbs"), "verbs must contain at least one value");
+            errors.Required(path.Child("verbs"));
         if (rule.NonResourceURLs is { Count: > 0 })
         {
             if (isNamespaced)

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Storage;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Storage;
 
@@ -18,7 +19,7 @@ public static class CSIDriverResource
     };
 }
 
-public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
+public sealed class CSIDriverStrategy : DefaultingStrategy<CSIDriver>
 {
     private const int ShortestTokenSeconds = 600;
     private const int ShortestUpdateSeconds = 10;
@@ -30,6 +31,13 @@ public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
         + "so the field has no effect";
 
     public override bool AllowUnconditionalUpdate => false;
+
+    public override IReadOnlyList<GatedField> GatedFields { get; } = [new(Gates.VolumeLimitScaling, "spec.preventPodSchedulingIfMissing")];
+
+    private bool HasVolumeLimitScaling { get; init; } = true;
+
+    public override ResourceStrategy With(FeatureSet features) =>
+        features.IsEnabled(Gates.VolumeLimitScaling) ? this : new CSIDriverStrategy { HasVolumeLimitScaling = false };
 
     /// <summary>The generation counts the changes of the spec, so a new driver has none.</summary>
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
@@ -47,6 +55,10 @@ public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
         if (spec?.SeLinuxMount == true && before?.SeLinuxMount != true)
             yield return NoContextMounts;
     }
+
+    protected override CSIDriver Default(CSIDriver obj) => HasVolumeLimitScaling && obj.Spec is { PreventPodSchedulingIfMissing: null } spec
+        ? obj with { Spec = spec with { PreventPodSchedulingIfMissing = false } }
+        : obj;
 
     protected override void Validate(RequestContext c, CSIDriver obj, FieldErrors errors)
     {

@@ -13,12 +13,15 @@ public static class CSINodeResource
         Type = BuiltInResources.Of<CSINode>(),
         Strategy = new CSINodeStrategy(),
         Printer = new CSINodeTable(),
+        StatusKeepsMetadata = true,
     };
 }
 
 /// <summary>A CSI node lists each driver once. Only the number of its volumes can change.</summary>
 public sealed class CSINodeStrategy : TypedStrategy<CSINode>
 {
+    public override IReadOnlyList<GatedField> GatedFields { get; } = [new("CSIVolumeHealth", "status.storageHealth")];
+
     public override bool AllowUnconditionalUpdate => false;
 
     protected override void Validate(RequestContext c, CSINode obj, FieldErrors errors)

@@ -1,12 +1,14 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Printing;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Storage;
 using static MiniKube.ControlPlane.ApiServer.Printing.TableColumns;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Storage;
 
-/// <summary>Rows of storage classes; the default class is marked.</summary>
-public sealed class StorageClassTable : TablePrinter<StorageClass>
+/// <summary>Rows of storage classes; as in Kubernetes, only a list marks the default class.</summary>
+public sealed class StorageClassTable(string? defaultName = null) : TablePrinter<StorageClass>
 {
     public override IReadOnlyList<TableColumn> Columns { get; } =
     [
@@ -18,11 +20,12 @@ public sealed class StorageClassTable : TablePrinter<StorageClass>
         Age,
     ];
 
+    public override TablePrinter ForList(IEnumerable<StoredObject> items) =>
+        new StorageClassTable(StorageClasses.Default(items.Select(item => item.As<StorageClass>()))?.Name);
+
     protected override void Print(StorageClass obj, TableCells cells)
     {
-        bool isDefault = obj.Annotations.GetValueOrDefault("storageclass.kubernetes.io/is-default-class") == "true"
-            || obj.Annotations.GetValueOrDefault("storageclass.beta.kubernetes.io/is-default-class") == "true";
-        cells.Add(isDefault ? obj.Name + " (default)" : obj.Name);
+        cells.Add(obj.Name == defaultName ? obj.Name + " (default)" : obj.Name);
         cells.Add(obj.Provisioner);
         cells.Add(obj.ReclaimPolicy ?? "Delete");
         cells.Add(obj.VolumeBindingMode ?? "Immediate");

@@ -38,6 +38,6 @@ public sealed class VolumeAttachmentStrategy : TypedStrategy<VolumeAttachment>
     protected override void ValidateUpdate(RequestContext c, VolumeAttachment obj, VolumeAttachment old, FieldErrors errors)
     {
         Validate(c, obj, errors);
-        errors.SameJson(Spec, obj.Spec, old.Spec);
+        errors.Unchanged(Spec, obj.Spec, old.Spec);
     }
 }

@@ -1,12 +1,13 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.Machinery.Hosting.Features;
 
-namespace MiniKube.ControlPlane.ApiServer.Resources;
+namespace MiniKube.ControlPlane.ApiServer.Requests;
 
-/// <summary>The fields of a feature gate that is off by default in Kubernetes. As there, a write drops them without a warning, unless the
+/// <summary>The fields of a feature gate. As in Kubernetes, a write drops them without a warning while the gate is off, unless the
 /// stored object has one of them.</summary>
 /// <param name="paths">Members separated by dots. <c>*</c> stands for each item of a list and each value of a map.</param>
-internal sealed class DisabledFeature(params string[] paths)
+public sealed class GatedField(string gate, params string[] paths)
 {
     private readonly string[][] _paths = [.. paths.Select(path => path.Split('.'))];
 
@@ -14,8 +15,10 @@ internal sealed class DisabledFeature(params string[] paths)
     public bool DropsEmptyParent { get; init; }
 
     /// <param name="old">Null for a new object.</param>
-    public void Drop(ApiObject obj, ApiObject? old)
+    public void Drop(FeatureSet features, ApiObject obj, ApiObject? old)
     {
+        if (features.IsEnabled(gate))
+            return;
         if (Find(obj.Document) is not { } found || (old is not null && Find(old.Document) is not null))
             return;
         obj.Edit();
