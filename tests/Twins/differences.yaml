@@ -1,4 +1,4 @@
-# The differences from Kubernetes 1.36 that remain on purpose. A twin accepts a difference only while its entry is here.
+# The differences from Kubernetes 1.37 that remain on purpose. A twin accepts a difference only while its entry is here.
 # The manual's page is generated from this file: MK_WRITE_DIFFERENCES=1 ./mk test DifferencesPage
 
 - component: scheduler
@@ -102,9 +102,19 @@
   gains: Whoever suspends Jobs, as a queue does. Suspending never makes a Job fail. Every Job also finishes a second or two sooner.
 - component: controllers
   name: statefulset-waits-less
-  kubernetes: A StatefulSet whose new pod is blocked by an old pod of the same name waits for its next retry, and one that is blocked by the claim of a pod that was scaled away waits for its next change. `maxUnavailable` is ignored without its feature gate.
-  minikube: The pod is created as soon as the old pod or claim is gone. `maxUnavailable` is followed if the API server has kept the field.
-  gains: Whoever recreates, scales or updates a StatefulSet. Its pods start sooner, and none is left missing.
+  kubernetes: A StatefulSet whose new pod is blocked by an old pod of the same name waits for its next retry, and one that is blocked by the claim of a pod that was scaled away waits for its next change.
+  minikube: The pod is created as soon as the old pod or claim is gone.
+  gains: Whoever recreates or scales a StatefulSet. Its pods start sooner, and none is left missing.
+- component: controllers
+  name: last-state-of-a-pod
+  kubernetes: A StatefulSet nearly always acts on the last state of a pod, even if the pod is removed a moment later. It deletes a pod that has failed, and reports that.
+  minikube: It may see only the removal. The event is then missing, and without a partition the new pod may get the revision of the old one.
+  gains: Nobody. This is a race that Kubernetes has too, but decides the other way in the recordings.
+- component: controllers
+  name: failed-migrations
+  kubernetes: When a StorageVersionMigration fails, the older versions are removed from the `storedVersions` of its CustomResourceDefinition, as after a success.
+  minikube: They stay until a migration has succeeded.
+  gains: The author of an operator. The API server does not let a version be removed while objects may still be stored in it.
 - component: controllers
   name: toleration-clock
   kubernetes: >-

@@ -1,5 +1,7 @@
 using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.ControlPlane.ControllerManager;
 
@@ -14,6 +16,9 @@ public sealed record ControllerManagerOptions
 
     [FlagGroup]
     public AutoscalerFlags Autoscaler { get; init; } = new();
+
+    [Flag("emulated-version", FeatureSet.EmulationHelp)]
+    public string EmulatedVersion { get; init; } = KubernetesVersion.Release;
 
     [Flag("cluster-cidr", "CIDR range for pods in the cluster. For dual stack, an IPv6 range follows after a comma.")]
     public string ClusterCidr { get; init; } = "10.244.0.0/16";

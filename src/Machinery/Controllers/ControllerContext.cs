@@ -7,6 +7,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers.Ownership;
 using MiniKube.Machinery.Controllers.Policies;
 using MiniKube.Machinery.Controllers.Protections;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -30,6 +31,8 @@ public sealed class ControllerContext(InformerFactory informers, Func<string, Ku
     public TimeProvider Time => time;
 
     public ILoggerFactory Logs => logs;
+
+    public FeatureSet Features { get; init; } = FeatureSet.Default;
 
     public IControllerPolicy Policy { get; init; } = new ProtectivePolicy();
 

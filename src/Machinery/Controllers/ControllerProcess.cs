@@ -3,6 +3,7 @@ using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.LeaderElection;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -17,6 +18,8 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
 {
     private readonly MetricRegistry _metrics = new();
     private readonly ILogger _log = logs.CreateLogger(name);
+
+    public FeatureSet Features { get; init; } = FeatureSet.Default;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -43,7 +46,7 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
         await using var shared = Connect(Options("controllers", elector, limited: false));
         await using var context = new ControllerContext(informers, controller => shared.Share(Options(controller, elector, limited: true)),
             _metrics, TimeProvider.System, logs)
-        { Policy = flags.Policy };
+        { Policy = flags.Policy, Features = Features };
         await context.RunAsync(controllers.Where(c => flags.IsEnabled(c.Name)), cancellationToken);
     }
 

@@ -14,6 +14,8 @@ internal static class ListedDifferences
         ("retries-within-a-minute", AvailabilityWaitsForRetry),
         ("statefulset-waits-less", PodWaitsForFreedName),
         ("statefulset-waits-less", ClaimIsNotReplacedYet),
+        ("last-state-of-a-pod", CollectedPodIsDeletedTwice),
+        ("last-state-of-a-pod", UnboundPodKeepsItsRevision),
         ("job-status-during-backoff", JobMiscountsPods),
         ("job-status-during-backoff", SuspendedJobNeverFails),
         ("job-stopped-pods-skip-policy", StoppedPodFailsJob),
@@ -39,6 +41,9 @@ internal static class ListedDifferences
             previous is { ListedAs: "job-status-during-backoff", Cause: "pods: finalizers" } && previous.Step == difference.Step - 1);
         if (wasCountedLate && Is(difference.Fact, @"^state of pod: \S+ v1 Pending(?!.*terminating)"))
             return "job-status-during-backoff";
+        // An event stays a fact in all later steps.
+        if (earlier.Any(previous => previous.ListedAs == "last-state-of-a-pod" && previous.Fact == difference.Fact))
+            return "last-state-of-a-pod";
         if (IsLostWithOutdatedOwner(difference, new Facts(original), earlier)) return "careful-deletions";
         return Array.Find(Rules, rule => rule.Matches(difference, new Facts(ours), new Facts(original))).Name;
     }
@@ -65,6 +70,16 @@ internal static class ListedDifferences
         difference.IsOurs && Regex.Match(difference.Fact, @"^persistentvolumeclaims data-(a-\d+):") is { Success: true } claim
         && !original.Has($"^{claim.Value}")
         && ours.Has($@"^state of pod: {claim.Groups[1]} v\d Pending");
+
+    /// <summary>The original's StatefulSet sees that the pod of a deleted node has failed, just before the collector removes it.</summary>
+    private static bool CollectedPodIsDeletedTwice(Difference difference, Facts ours, Facts original) =>
+        difference is { IsOurs: false, Cause: "events: StatefulSet SuccessfulDelete" } && original.Has("^state of step: DeleteNode ");
+
+    /// <summary>The original's StatefulSet sees a pod without a node terminate, and so no longer counts it as current.</summary>
+    private static bool UnboundPodKeepsItsRevision(Difference difference, Facts ours, Facts original) =>
+        Regex.Match(difference.Fact, @"^state of pod: (a-\d+) v\d Pending unbound$") is { Success: true } pod
+        && original.Has($@"^state of step: delete \[{pod.Groups[1]} v\d Pending unbound\]")
+        && (difference.IsOurs ? original : ours).Has($@"^state of pod: {pod.Groups[1]} v\d Pending unbound$");
 
     /// <summary>While its status is refused, the original also keeps the finalizers of the pods that it could not count.</summary>
     private static bool JobMiscountsPods(Difference difference, Facts ours, Facts original)

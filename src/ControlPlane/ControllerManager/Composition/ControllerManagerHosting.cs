@@ -16,9 +16,11 @@ public static class ControllerManagerHosting
         if (options.Validate() is { } problem) throw new FlagException(problem);
         return services.AddComponent(options.Process.Tracing, (logs, stop) =>
         {
-            options.Process.Gates.Check(GateReader.ControllerManager, logs);
-            return new ControllerProcess("kube-controller-manager", options.Process, ControllerTable.For(options), logs, KeptPods.Reader)
-                .RunAsync(stop);
+            var controllers = ControllerTable.For(options);
+            return new ControllerProcess("kube-controller-manager", options.Process, controllers, logs, KeptPods.Reader)
+            {
+                Features = options.Process.Gates.Check(GateReader.ControllerManager, logs, options.EmulatedVersion),
+            }.RunAsync(stop);
         });
     }
 }

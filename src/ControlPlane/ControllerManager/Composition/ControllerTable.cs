@@ -21,6 +21,7 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.RootCertificates;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ServiceAccounts;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ServiceCidrs;
 using MiniKube.ControlPlane.ControllerManager.Controllers.StatefulSets;
+using MiniKube.ControlPlane.ControllerManager.Controllers.StorageMigration;
 using MiniKube.ControlPlane.ControllerManager.Controllers.TaintEviction;
 using MiniKube.ControlPlane.ControllerManager.Controllers.TtlAfterFinished;
 using MiniKube.ControlPlane.ControllerManager.Controllers.VolumeProtection;
@@ -56,9 +57,11 @@ public static class ControllerTable
         new("bootstrap-signer-controller", c => new BootstrapSigner(c, options.RootCaFile)),
         new("token-cleaner-controller", c => new TokenCleaner(c)),
         new("root-ca-certificate-publisher-controller", c => RootCertificatePublisher.Create(c, options.RootCaFile)),
+        new(TrustBundlePublisher.Name, c => TrustBundlePublisher.Create(c, options.RootCaFile)),
         new("certificatesigningrequest-signing-controller", c => SigningController.Create(c, options.Signing)),
         new("certificatesigningrequest-approving-controller", c => new ApprovingController(c)),
         new("certificatesigningrequest-cleaner-controller", c => new CleanerController(c)),
+        new("podcertificaterequest-cleaner-controller", c => new PodRequestCleaner(c)),
         new("node-ipam-controller", c => NodeIpamController.Create(c, options)),
         new("node-lifecycle-controller", c => new NodeLifecycleController(c, options)),
         new("ttl-controller", c => new NodeTtlController(c)),
@@ -75,6 +78,7 @@ public static class ControllerTable
         new("resourceclaim-controller", c => new ResourceClaimController(c)),
         new("device-taint-eviction-controller", c => new DeviceTaintEvictionController(c)),
         new("pod-garbage-collector-controller", c => new PodGcController(c, options.TerminatedPodGcThreshold)),
+        new("storage-version-migrator-controller", c => new MigrationController(c)),
         new("gateway-addon-controller", c => new GatewayAddonController(c)),
     ];
 }

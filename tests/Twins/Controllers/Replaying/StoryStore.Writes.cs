@@ -51,7 +51,7 @@ internal sealed partial class StoryStore : IObjectWriter
         var strategy = c.Resource.Strategy;
         if (!isRaw)
         {
-            strategy.DropDisabledFields(o, old);
+            strategy.DropDisabledFields(c, o, old);
             if (c.Subresource.Length == 0) strategy.PrepareForUpdate(c, o, old);
             else strategy.PrepareForSubresourceUpdate(c, c.Subresource, o, old);
         }
@@ -123,7 +123,7 @@ internal sealed partial class StoryStore : IObjectWriter
         DocumentRules.Receive(c, o, null);
         await _admission.MutateAsync(c, AdmissionOperation.Create, o, null, CancellationToken.None);
         if (c.Resource.Resource == "services") AssignAddress(o);
-        c.Resource.Strategy.DropDisabledFields(o, null);
+        c.Resource.Strategy.DropDisabledFields(c, o, null);
         c.Resource.Strategy.PrepareForCreate(c, o);
         DocumentRules.ValidateCreate(c, o);
         if (c.Resource.Resource == "pods") await _admission.ValidateAsync(c, AdmissionOperation.Create, o, null, CancellationToken.None);

@@ -9,13 +9,18 @@ internal static class DeviceEvictionDeadline
 {
     /// <summary>Null if they may keep it.</summary>
     /// <param name="pool">The slices of the device's pool. Only the newest generation counts.</param>
-    public static DateTimeOffset? For(DeviceRequestAllocationResult allocated, IReadOnlyCollection<ResourceSlice> pool)
-    {
-        var generation = pool.Max(slice => slice.Spec?.Pool?.Generation);
-        return pool.Where(slice => slice.Spec?.Pool?.Generation == generation)
-            .SelectMany(slice => slice.Spec?.Devices ?? []).Where(device => device.Name == allocated.Device)
-            .SelectMany(EvictingTaints).Min(taint => For(taint, allocated.Tolerations ?? []));
-    }
+    public static DateTimeOffset? For(DeviceRequestAllocationResult allocated, IReadOnlyCollection<ResourceSlice> pool) => Newest(pool)
+        .SelectMany(slice => slice.Devices ?? []).Where(device => device.Name == allocated.Device)
+        .SelectMany(EvictingTaints).Min(taint => For(taint, allocated.Tolerations ?? []));
+
+    public static IEnumerable<ResourceSliceSpec> Newest(IEnumerable<ResourceSlice> pool) => pool.Select(slice => slice.Spec)
+        .OfType<ResourceSliceSpec>().GroupBy(slice => slice.Pool?.Generation).MaxBy(generation => generation.Key)?.AsEnumerable() ?? [];
+
+    /// <summary>The deadline that the rule sets if its effect is NoExecute.</summary>
+    public static DateTimeOffset? For(DeviceRequestAllocationResult allocated, DeviceTaintRule rule) =>
+        rule.Spec?.Taint is { } taint && DeviceTaints.Selects(rule, allocated.Driver, allocated.Pool, allocated.Device)
+            ? For(taint with { Effect = Taints.NoExecute }, allocated.Tolerations ?? [])
+            : null;
 
     private static IEnumerable<DeviceTaint> EvictingTaints(Device device) => (device.Taints ?? []).Where(t => t.Effect == Taints.NoExecute);
 

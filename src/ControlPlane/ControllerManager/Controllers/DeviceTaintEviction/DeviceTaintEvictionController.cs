@@ -11,20 +11,27 @@ using Counter = MiniKube.Machinery.Hosting.Metrics.Counter;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.DeviceTaintEviction;
 
-/// <summary>Evicts pods whose claims do not, or no longer, tolerate the NoExecute taints of their devices. Keys are pods.</summary>
+/// <summary>Evicts pods whose claims do not, or no longer, tolerate the NoExecute taints of their devices. Keys are pods, and
+/// the rules whose status counts them.</summary>
 internal sealed class DeviceTaintEvictionController : KeyedController
 {
     private const string ByPool = "pool";
+    private const string RulePrefix = "Rule/";
     private const string EventReason = "DeviceTaintManagerEviction";
 
+    private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(1);
     private readonly ILister<Pod> _pods;
     private readonly ILister<ResourceClaim> _claims;
     private readonly ILister<ResourceSlice> _slices;
+    private readonly ILister<DeviceTaintRule> _rules;
     private readonly Counter _deletions;
     private readonly Histogram _delay;
 
     /// <summary>By the key of the pod, the evictions that are waiting for their time, or that the cache does not show yet.</summary>
     private readonly ConcurrentDictionary<string, (string Uid, bool IsDone)> _evictions = new(StringComparer.Ordinal);
+
+    /// <summary>By the UID of a rule, how many pods it has evicted.</summary>
+    private readonly ConcurrentDictionary<string, int> _evicted = new(StringComparer.Ordinal);
 
     public DeviceTaintEvictionController(ControllerContext context)
         : base(context, "device-taint-eviction-controller")
@@ -40,9 +47,25 @@ internal sealed class DeviceTaintEvictionController : KeyedController
         pods.AddHandler(PodChanged, (_, pod) => PodChanged(pod), PodDeleted);
         claims.AddHandler(ClaimChanged, (_, claim) => ClaimChanged(claim));
         slices.AddHandler(SliceChanged, (_, slice) => SliceChanged(slice), SliceChanged);
+
+        var rules = Watch(context.Informers.ForNewKind<DeviceTaintRule>());
+        _rules = rules.Lister;
+        rules.AddHandler(RuleChanged, RuleUpdated, RuleDeleted);
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
+    {
+        if (key.StartsWith(RulePrefix, StringComparison.Ordinal))
+        {
+            if (_rules.Get(key[RulePrefix.Length..]) is { } rule) await ReportAsync(rule, cancellationToken);
+            return;
+        }
+
+        await ReconcilePodAsync(key, cancellationToken);
+        foreach (var rule in EvictingRules) EnqueueAfter(RulePrefix + rule.Name, ReportDelay);
+    }
+
+    private async Task ReconcilePodAsync(string key, CancellationToken cancellationToken)
     {
         if (_pods.Get(key) is not { IsBeingDeleted: false } pod)
         {
@@ -68,29 +91,55 @@ internal sealed class DeviceTaintEvictionController : KeyedController
         Events.Event(pod, "Normal", EventReason, "Marking for deletion");
         var condition = DisruptionTarget.Patch(pod, "DeletionByDeviceTaintManager",
             "Device Taint manager: deleting due to NoExecute taint", Now);
+        var causes = EvictingRules.Where(rule => IsAffected(pod, rule)).ToList();
         await DisruptedPods.DeleteAsync(Client, pod, condition, cancellationToken);
         _evictions[pod.Key] = (pod.Uid, true);
+        foreach (var rule in causes) _evicted.AddOrUpdate(rule.Uid, 1, (_, count) => count + 1);
         _deletions.Increment();
         _delay.Observe((Now - deadline).TotalSeconds);
     }
 
-    /// <summary>As in Kubernetes, the claim for extended resources does not count.</summary>
-    private DateTimeOffset? DeadlineOf(Pod pod) => string.IsNullOrEmpty(pod.Spec?.NodeName) ? null : DeviceClaims.NamesOf(pod)
-        .Select(name => _claims.Get(pod.Namespace, name)).OfType<ResourceClaim>()
-        .Where(claim => DeviceClaims.IsReservedFor(claim, pod) && claim.Name != pod.Status?.ExtendedResourceClaimStatus?.ResourceClaimName)
-        .Min(DeadlineOf);
+    private async Task ReportAsync(DeviceTaintRule rule, CancellationToken cancellationToken)
+    {
+        var published = _slices.List().GroupBy(PoolOf).SelectMany(DeviceEvictionDeadline.Newest)
+            .Sum(slice => (slice.Devices ?? []).Count(device => DeviceTaints.Selects(rule, slice.Driver, slice.Pool!.Name, device.Name)));
+        var allocated = _claims.List().SelectMany(DevicesOf).Count(device => Selects(rule, device));
+        var pending = _pods.List().Where(pod => UsesDevices(pod) && !pod.IsBeingDeleted && IsAffected(pod, rule))
+            .Where(pod => _evictions.GetValueOrDefault(pod.Key) != (pod.Uid, true));
+        var condition = new RuleProgress([.. pending], _evicted.GetValueOrDefault(rule.Uid), published, allocated).ConditionOf(rule, Now);
 
-    private DateTimeOffset? DeadlineOf(ResourceClaim claim) =>
-        DevicesOf(claim).Min(device => DeviceEvictionDeadline.For(device, _slices.ByIndex(ByPool, PoolOf(device))));
+        var all = rule.Status?.Conditions ?? [];
+        var isReported = all.Any(old => (old.Type, old.Reason, old.Message, old.ObservedGeneration)
+            == (condition.Type, condition.Reason, condition.Message, condition.ObservedGeneration));
+        if (isReported) return;
+        var status = new DeviceTaintRuleStatus { Conditions = [.. all.Where(old => old.Type != condition.Type), condition] };
+        await Client.Resource<DeviceTaintRule>().UpdateStatusAsync(rule with { Status = status }, cancellationToken);
+    }
+
+    private IEnumerable<DeviceTaintRule> EvictingRules => _rules.List().Where(rule => rule.Spec?.Taint?.Effect == Taints.NoExecute);
+
+    private IEnumerable<ResourceClaim> ClaimsOf(Pod pod) => string.IsNullOrEmpty(pod.Spec?.NodeName) ? [] : DeviceClaims.NamesOf(pod)
+        .Select(name => _claims.Get(pod.Namespace, name)).OfType<ResourceClaim>()
+        .Where(claim => DeviceClaims.IsReservedFor(claim, pod));
+
+    private bool IsAffected(Pod pod, DeviceTaintRule rule) =>
+        ClaimsOf(pod).SelectMany(DevicesOf).Any(device => DeviceEvictionDeadline.For(device, rule) is not null);
+
+    private DateTimeOffset? DeadlineOf(Pod pod) => ClaimsOf(pod).Min(DeadlineOf);
+
+    private DateTimeOffset? DeadlineOf(ResourceClaim claim) => DevicesOf(claim).Min(device => EvictingRules
+        .Select(rule => DeviceEvictionDeadline.For(device, rule))
+        .Append(DeviceEvictionDeadline.For(device, _slices.ByIndex(ByPool, PoolOf(device))))
+        .Min());
 
     private void PodChanged(Pod pod)
     {
-        if (pod.Spec?.ResourceClaims is not null && DeadlineOf(pod) is not null) Queue.Add(pod.Key);
+        if (UsesDevices(pod) && DeadlineOf(pod) is not null) Queue.Add(pod.Key);
     }
 
     private void PodDeleted(Pod pod)
     {
-        if (pod.Spec?.ResourceClaims is null) return;
+        if (!UsesDevices(pod)) return;
         Queue.CancelDelay(pod.Key);
         Queue.Add(pod.Key);
     }
@@ -105,6 +154,30 @@ internal sealed class DeviceTaintEvictionController : KeyedController
     {
         foreach (var claim in _claims.ByIndex(ByPool, PoolOf(slice))) EnqueueConsumers(claim);
     }
+
+    private void RuleChanged(DeviceTaintRule rule)
+    {
+        Queue.Add(RulePrefix + rule.Name);
+        foreach (var claim in _claims.List().Where(claim => DevicesOf(claim).Any(device => Selects(rule, device)))) EnqueueConsumers(claim);
+    }
+
+    private void RuleUpdated(DeviceTaintRule old, DeviceTaintRule rule)
+    {
+        if ((old.Uid, old.Metadata?.Generation) == (rule.Uid, rule.Metadata?.Generation)) return;
+        RuleChanged(old);
+        RuleChanged(rule);
+    }
+
+    private void RuleDeleted(DeviceTaintRule rule)
+    {
+        _evicted.TryRemove(rule.Uid, out _);
+        RuleChanged(rule);
+    }
+
+    private static bool Selects(DeviceTaintRule rule, DeviceRequestAllocationResult device) =>
+        DeviceTaints.Selects(rule, device.Driver, device.Pool, device.Device);
+
+    private static bool UsesDevices(Pod pod) => pod.Spec?.ResourceClaims is not null || pod.Status?.ExtendedResourceClaimStatus is not null;
 
     private void EnqueueConsumers(ResourceClaim claim)
     {

@@ -68,6 +68,12 @@ public sealed class NodeLifecycleController : KeyedController
         {
             if (NodeConditionPlan.WhenSilent(node, Now) is { } conditions)
             {
+                if (await HasUnseenRenewalAsync(key, cancellationToken))
+                {
+                    Queue.Add(key);
+                    return;
+                }
+
                 if (node.IsReady)
                     Events.Event(node, "Normal", "NodeNotReady", $"Node {key} status is now: NodeNotReady");
                 node = await _writer.WriteConditionsAsync(node, conditions, cancellationToken);
@@ -83,6 +89,15 @@ public sealed class NodeLifecycleController : KeyedController
         if (isMarkedSilent) EnqueuePods(node);
         await TaintAsync(node, cancellationToken);
         await _writer.WriteBetaLabelsAsync(node, cancellationToken);
+    }
+
+    /// <summary>Asks the API server, so that a cache that is late makes no node unreachable.</summary>
+    private async Task<bool> HasUnseenRenewalAsync(string node, CancellationToken cancellationToken)
+    {
+        var heard = _health.LastHeard(node);
+        if (await Client.Resource<Lease>().FindAsync("kube-node-lease", node, cancellationToken) is { } lease)
+            _health.Renewed(lease, Grace);
+        return _health.LastHeard(node) > heard;
     }
 
     private static bool HasFailed(Node node) => !node.IsReady && !NodeConditionPlan.IsNew(node);

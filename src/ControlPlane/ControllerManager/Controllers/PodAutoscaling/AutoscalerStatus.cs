@@ -11,6 +11,9 @@ public static class AutoscalerStatus
     public const string ScalingActive = "ScalingActive";
     public const string ScalingLimited = "ScalingLimited";
 
+    /// <summary>Tells a target that the autoscaler has scaled to zero from one that its owner has stopped.</summary>
+    public const string ScaledToZero = "ScaledToZero";
+
     /// <summary>The status with a condition in place of the earlier one of its type.</summary>
     public static HorizontalPodAutoscalerStatus With(this HorizontalPodAutoscalerStatus status, string type, bool isTrue, Reason reason,
         DateTimeOffset now)

@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 
@@ -15,6 +16,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 public sealed class PodAutoscalerController : KeyedController
 {
     private readonly AutoscalerFlags _flags;
+    private readonly FeatureSet _features;
     private readonly ILister<HorizontalPodAutoscaler> _autoscalers;
     private readonly ILister<Pod> _pods;
     private readonly ScaleClient _scales;
@@ -25,7 +27,7 @@ public sealed class PodAutoscalerController : KeyedController
     public PodAutoscalerController(ControllerContext context, AutoscalerFlags flags)
         : base(context, "horizontal-pod-autoscaler", workers: 5)
     {
-        _flags = flags;
+        (_flags, _features) = (flags, context.Features);
         var autoscalers = Watch<HorizontalPodAutoscaler>();
         (_autoscalers, _pods) = (autoscalers.Lister, Watch<Pod>().Lister);
         _scales = new ScaleClient(Client, context.Time);
@@ -106,15 +108,19 @@ public sealed class PodAutoscalerController : KeyedController
         _histories.TryAdd(key, ScalingHistory.Start(current, SteadyNow));
         var status = (round.Status with { CurrentReplicas = current, CurrentMetrics = null }).With(AutoscalerStatus.AbleToScale, true,
             new Reason("SucceededGetScale", "the HPA controller was able to get the target's current scale"), Now);
+        if (_features.IsEnabled(Gates.HPAGeneration)) status = status with { ObservedGeneration = round.Autoscaler.Metadata?.Generation };
+        if (!_features.IsEnabled(Gates.HPAScaleToZero))
+            status = status with { Conditions = [.. status.Conditions!.Where(c => c.Type != AutoscalerStatus.ScaledToZero)] };
         var min = round.Spec.MinReplicas ?? 1;
-        if (current == 0 && min > 0)
+        var isOwnZero = status.Conditions!.Any(c => c is { Type: AutoscalerStatus.ScaledToZero, Status: "True" });
+        if (current == 0 && !(isOwnZero && (min > 0 || NeedsNoPods(round.Spec))))
             return (status with { DesiredReplicas = 0 }).With(AutoscalerStatus.ScalingActive, false,
                 new Reason("ScalingDisabled", "scaling is disabled since the replica count of the target is zero"), Now);
         if (current > round.Spec.MaxReplicas)
             return await RescaleAsync(key, round, scale, status, round.Spec.MaxReplicas,
                 "Current number of replicas above Spec.MaxReplicas",
                 cancellationToken);
-        if (current < min)
+        if (current > 0 && current < min)
             return await RescaleAsync(key, round, scale, status, min, "Current number of replicas below Spec.MinReplicas",
                 cancellationToken);
         return await FollowMetricsAsync(key, round, scale, status, cancellationToken);
@@ -144,14 +150,15 @@ public sealed class PodAutoscalerController : KeyedController
         _histories[key] = history.Recommend(wanted.Replicas, SteadyNow);
         status = status.With(AutoscalerStatus.AbleToScale, true, limited.Stabilization, Now)
             .With(AutoscalerStatus.ScalingLimited, limited.IsLimited, limited.Limit, Now);
-        if (limited.Replicas == current) return status with { DesiredReplicas = current };
+        var replicas = Math.Max(limited.Replicas, round.Spec.MinReplicas ?? 1);
+        if (replicas == current) return status with { DesiredReplicas = current };
         var reason = wanted.Replicas.CompareTo(current) switch
         {
             > 0 => $"{wanted.Name} above target",
             < 0 => "All metrics below target",
-            _ => "",
+            _ => replicas > limited.Replicas ? "Current number of replicas below Spec.MinReplicas" : "",
         };
-        return await RescaleAsync(key, round, scale, status, limited.Replicas, reason, cancellationToken);
+        return await RescaleAsync(key, round, scale, status, replicas, reason, cancellationToken);
     }
 
     /// <summary>Records a warning event and returns null if the scale has no valid selector.</summary>
@@ -239,9 +246,20 @@ public sealed class PodAutoscalerController : KeyedController
         }
         Events.Event(round.Autoscaler, "Normal", "SuccessfulRescale", $"New size: {replicas}; reason: {reason}");
         if (round.Spec.Behavior is not null) _histories[key] = _histories[key].Change(scale.Spec?.Replicas ?? 0, replicas, SteadyNow);
+        if (_features.IsEnabled(Gates.HPAScaleToZero))
+        {
+            var isZero = replicas == 0 && NeedsNoPods(round.Spec);
+            status = status.With(AutoscalerStatus.ScaledToZero, isZero, isZero
+                ? new Reason("ScaledToZero", "the HPA controller scaled the workload to zero")
+                : new Reason("NotScaledToZero", "the HPA controller did not scale the workload to zero"), Now);
+        }
+
         return (status with { DesiredReplicas = replicas, LastScaleTime = new Time(Now) }).With(AutoscalerStatus.AbleToScale, true,
             new Reason("SucceededRescale", $"the HPA controller was able to update the target scale to {replicas}"), Now);
     }
+
+    /// <summary>Whether a metric can be read while the target has no pods.</summary>
+    private static bool NeedsNoPods(HorizontalPodAutoscalerSpec spec) => spec.Metrics?.Any(m => m.Type is "Object" or "External") == true;
 
     private Tolerance ToleranceOf(HorizontalPodAutoscalerSpec spec) => new(
         spec.Behavior?.ScaleUp?.Tolerance is { } up ? up.MilliValue / 1000.0 : _flags.Tolerance,

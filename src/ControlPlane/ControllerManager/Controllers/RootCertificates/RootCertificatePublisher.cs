@@ -35,8 +35,11 @@ public sealed class RootCertificatePublisher : KeyedController
     /// <summary>Without a file, it publishes the authority of the kubeconfig. If that has none, the ConfigMaps are created with an empty
     /// value, because pods do not start without them. Unlike Kubernetes, an empty value does not replace another.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public static RootCertificatePublisher Create(ControllerContext context, string certificateFile) => new(context,
-        certificateFile.Length > 0 ? File.ReadAllText(certificateFile) : context.ClientFor(Name).Config.CertificateAuthority?.Read() ?? "");
+    public static RootCertificatePublisher Create(ControllerContext context, string certificateFile) =>
+        new(context, ReadAuthority(context, certificateFile));
+
+    internal static string ReadAuthority(ControllerContext context, string certificateFile) =>
+        certificateFile.Length > 0 ? File.ReadAllText(certificateFile) : context.ClientFor(Name).Config.CertificateAuthority?.Read() ?? "";
 
     protected override string NamespaceOf(string key) => key;
 

@@ -6,6 +6,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Ownership;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.StatefulSets;
 
@@ -19,12 +20,14 @@ public sealed class StatefulSetController : KeyedController
     private readonly OwnedObjects<StatefulSet, ControllerRevision> _revisions;
     private readonly RevisionWriter _revisionWriter;
     private readonly StatefulPodWriter _writer;
+    private readonly bool _hasBudget;
 
     public StatefulSetController(ControllerContext context)
         : base(context, "statefulset-controller")
     {
         var (sets, claims) = (Watch<StatefulSet>(), Watch<PersistentVolumeClaim>());
         _sets = sets.Lister;
+        _hasBudget = context.Features.IsEnabled(Gates.MaxUnavailableStatefulSet);
         _writer = new StatefulPodWriter(Client, Events, claims.Lister);
         _revisions = WatchOwned<StatefulSet, ControllerRevision>(s => s.Spec?.Selector);
         _pods = WatchOwned<StatefulSet, Pod>(s => s.Spec?.Selector);
@@ -57,7 +60,7 @@ public sealed class StatefulSetController : KeyedController
         var update = revisions.Current.Name;
         var current = known.FirstOrDefault(r => r.Name == set.Status?.CurrentRevision) ?? revisions.Current;
         var now = Now;
-        var plan = StatefulSetPlan.For(set, pods, current.Name, update, now);
+        var plan = StatefulSetPlan.For(set, pods, current.Name, update, now, _hasBudget);
         var status = StatefulSetPlan.Status(set, pods, current.Name, update, now);
         EnqueueAt(key, pods.Select(p => p.AvailableAt(set.Spec.MinReadySeconds ?? 0)).Where(at => at > now).Min());
         try
@@ -80,7 +83,7 @@ public sealed class StatefulSetController : KeyedController
         finally
         {
             // The status must follow the existing pods even while a quota or a policy refuses the next one.
-            if (!Statuses.Same(set.Status, status with { Conditions = set.Status?.Conditions }))
+            if (!Statuses.Same(set.Status, status))
                 await Client.Resource<StatefulSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
             if (!set.IsBeingDeleted) await _revisionWriter.DeleteAsync(revisions.Delete, cancellationToken);
         }

@@ -39,7 +39,9 @@ public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyL
     /// <param name="pods">The pods of the StatefulSet.</param>
     /// <param name="current">The revision from before the update.</param>
     /// <param name="update">The revision of the current template.</param>
-    public static StatefulSetPlan For(StatefulSet set, IReadOnlyCollection<Pod> pods, string current, string update, DateTimeOffset now)
+    /// <param name="hasBudget">Whether the feature gate MaxUnavailableStatefulSet is on.</param>
+    public static StatefulSetPlan For(StatefulSet set, IReadOnlyCollection<Pod> pods, string current, string update, DateTimeOffset now,
+        bool hasBudget = true)
     {
         var replicas = new List<Replica>();
         var plan = new StatefulSetPlan(replicas, [], [], []);
@@ -70,7 +72,7 @@ public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyL
         plan = plan with { ScaleDown = condemned.FindAll(p => !p.IsBeingDeleted) };
 
         // 3. Update, from the highest ordinal.
-        return IsOnDelete(set) ? plan : plan with { Outdated = NextOutdated(set, replicas, update, now) };
+        return IsOnDelete(set) ? plan : plan with { Outdated = NextOutdated(set, replicas, update, now, hasBudget) };
     }
 
     public static bool IsOrdered(StatefulSet set) => set.Spec?.PodManagementPolicy != "Parallel";
@@ -82,7 +84,7 @@ public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyL
         var members = pods.Where(p => StatefulPods.OrdinalOf(set, p) is not null).ToList();
         var ready = members.FindAll(p => p.Phase == PodPhase.Running && p.IsReady);
         var allAreUpdatedAndReady = Count(update) == replicas && ready.Count == replicas && members.Count == replicas;
-        if (allAreUpdatedAndReady && !IsOnDelete(set)) current = update;
+        if (allAreUpdatedAndReady) current = update;
         return new StatefulSetStatus
         {
             Replicas = members.Count,
@@ -94,6 +96,7 @@ public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyL
             UpdateRevision = update,
             ObservedGeneration = set.Metadata?.Generation,
             CollisionCount = set.Status?.CollisionCount ?? 0,
+            Conditions = set.Status?.Conditions,
         };
 
         int Count(string revision) => members.Count(p => !p.IsBeingDeleted && StatefulPods.RevisionOf(p) == revision);
@@ -123,19 +126,21 @@ public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyL
         return IsAvailable(set, condemned[0], now) || condemned.Skip(1).All(p => IsAvailable(set, p, now));
     }
 
-    private static List<Pod> NextOutdated(StatefulSet set, List<Replica> replicas, string update, DateTimeOffset now)
+    private static List<Pod> NextOutdated(StatefulSet set, List<Replica> replicas, string update, DateTimeOffset now, bool hasBudget)
     {
         var rolling = set.Spec?.UpdateStrategy?.RollingUpdate;
         var targets = replicas.Skip(rolling?.Partition ?? 0).Select(r => r.Pod).Reverse().ToList();
-        var next = targets.SkipWhile(p => !IsOutdated(p) && IsAvailable(set, p, now)).FirstOrDefault();
-        if (rolling?.MaxUnavailable?.Resolve(replicas.Count, roundUp: false) is not (> 1 and var maxUnavailable))
+        if (!hasBudget)
+        {
+            var next = targets.SkipWhile(p => !IsOutdated(p) && IsAvailable(set, p, now)).FirstOrDefault();
             return IsOutdated(next) ? [next!] : [];
+        }
 
-        // Unlike Kubernetes, the field takes effect without the feature gate MaxUnavailableStatefulSet.
-        var room = maxUnavailable - replicas.Count(r => !IsAvailable(set, r.Pod, now));
-        if (room > 0) return [.. targets.Where(IsOutdated).OfType<Pod>().Take(room)];
-        // Without room, the next pod is still replaced if it is not ready. A broken update could otherwise not be undone.
-        return IsOutdated(next) && !next!.IsReady ? [next!] : [];
+        // Outdated pods that are unavailable do not count against the budget. Only Parallel gets here with such pods.
+        var budget = Math.Max(1, rolling?.MaxUnavailable?.Resolve(replicas.Count, roundUp: false) ?? 1);
+        var room = budget - replicas.Count(r => !IsAvailable(set, r.Pod, now));
+        var byAvailability = targets.Where(IsOutdated).OfType<Pod>().ToLookup(p => IsAvailable(set, p, now));
+        return [.. byAvailability[false], .. byAvailability[true].Take(room)];
 
         bool IsOutdated(Pod? pod) => pod is { IsBeingDeleted: false } && StatefulPods.RevisionOf(pod) != update;
     }

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Pods;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.VolumeProtection;
 
@@ -13,6 +14,7 @@ public sealed class ClaimProtectionController : KeyedController
 {
     private readonly ILister<PersistentVolumeClaim> _claims;
     private readonly ILister<Pod> _pods;
+    private readonly bool _reportsUse;
 
     public ClaimProtectionController(ControllerContext context)
         : base(context, "pvc-protection-controller")
@@ -20,12 +22,16 @@ public sealed class ClaimProtectionController : KeyedController
         var (claims, pods) = (Watch<PersistentVolumeClaim>(), Watch<Pod>().IndexByClaim());
         (_claims, _pods) = (claims.Lister, pods.Lister);
         EnqueueOnChange(claims);
-        pods.AddHandler(updated: (_, pod) => { if (IsShutDown(pod)) EnqueueClaims(pod); }, deleted: EnqueueClaims);
+        _reportsUse = context.Features.IsEnabled(Gates.PersistentVolumeClaimUnusedSinceTime);
+        pods.AddHandler(EnqueueClaims, (_, pod) => { if (IsShutDown(pod) || UnusedCondition.HasEnded(pod)) EnqueueClaims(pod); },
+            EnqueueClaims);
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_claims.Get(key) is not { } claim) return;
+        if (_reportsUse && UnusedCondition.StatusOf(claim, _pods.UsersOf(claim), Now) is { } status)
+            claim = await Client.Resource<PersistentVolumeClaim>().UpdateStatusAsync(claim with { Status = status }, cancellationToken);
         var inUse = _pods.UsersOf(claim).Any(p => Protects(p, claim));
         if (FinalizerPlan.For(claim, ProtectionFinalizers.Claim, inUse) is not { } metadata) return;
         if (claim.IsBeingDeleted && await IsInUseAsync(claim, cancellationToken)) return;

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 using MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Policy;
@@ -159,6 +160,36 @@ public sealed class BrokenScaleTests
         await running;
 
         Assert.Equal(2, requests); // the scale of each autoscaler
+    }
+
+    [Theory]
+    [InlineData(2, 0, "False", 0, "True")]
+    [InlineData(0, 30, "True", 3, "False")]
+    [InlineData(0, 30, "False", 0, "False")]
+    public async Task An_autoscaler_goes_to_zero_and_leaves_only_its_own_zero(int replicas, int jobs, string before, int desired,
+        string after)
+    {
+        var target = new MetricTarget { Type = "AverageValue", AverageValue = Quantity.Parse("10") };
+        var autoscaler = Autoscaler with
+        {
+            Spec = Autoscaler.Spec! with
+            {
+                MinReplicas = 0,
+                MaxReplicas = 5,
+                Behavior = new() { ScaleDown = new() { StabilizationWindowSeconds = 0 } },
+                Metrics = [new() { Type = "External", External = new() { Metric = new() { Name = "jobs" }, Target = target } }],
+            },
+            Status = new() { Conditions = [new() { Type = "ScaledToZero", Status = before }] },
+        };
+        var scaleAndMetric = $$"""
+            {"spec":{"replicas":{{replicas}} },"status":{"replicas":{{replicas}},"selector":"a=b"},"items":[{"value":"{{jobs}}"}]}
+            """;
+
+        var status = await StatusAsync(autoscaler, c => new PodAutoscalerController(c, new()), new FakeTimeProvider(), _ => scaleAndMetric,
+            then: api => api.UntilAsync(
+                () => api.All("horizontalpodautoscalers")[0]["status"]!["conditions"]!.AsArray().Count > 1, "a round"));
+
+        Assert.Equal((desired, after), ((int?)status["desiredReplicas"] ?? 0, (string?)status["conditions"]![0]!["status"]));
     }
 
     /// <param name="scale">Null causes an exception that no client expects.</param>

@@ -104,9 +104,9 @@ public sealed class StatefulSetPlanTests
         Assert.Equal("-db-3 -db-2", Plan(Member(0), Member(1), Member(2), Member(3)));
         Assert.Equal("", Plan(Member(0), Member(1), Member(2).Deleting(), Member(3, "r2", ready: false)));
         Assert.Equal("-db-1", Plan(Member(0), Member(1), Member(2, "r2", ready: false), Member(3, "r2")));
-        Assert.Equal("-db-3", Plan(Member(0, ready: false), Member(1), Member(2), Member(3)));
-        Assert.Equal("", Plan(Member(0, ready: false), Member(1), Member(2, "r2", ready: false), Member(3, "r2", ready: false)));
-        Assert.Equal("-db-3", Plan(Member(0, "r2"), Member(1, "r2"), Member(2, ready: false), Member(3, ready: false)));
+        Assert.Equal("-db-0 -db-3", Plan(Member(0, ready: false), Member(1), Member(2), Member(3)));
+        Assert.Equal("-db-0", Plan(Member(0, ready: false), Member(1), Member(2, "r2", ready: false), Member(3, "r2", ready: false)));
+        Assert.Equal("-db-3 -db-2", Plan(Member(0, "r2"), Member(1, "r2"), Member(2, ready: false), Member(3, ready: false)));
     }
 
     [Fact]

@@ -79,9 +79,11 @@ public sealed class StatefulSetStepTests
     }
 
     [Fact]
-    public void AParallelUpdateWaitsNeitherForLowerNorForSurplusPods()
+    public void AParallelUpdateWaitsForAMissingPodButNotForSurplusPods()
     {
-        Assert.Equal("+0:r2 -db-2", Plan(Parallel, Member(1), Member(2)));
+        var withoutBudget = StatefulSetPlan.For(Set(Parallel), [Member(1), Member(2)], "r1", "r2", Now, hasBudget: false);
+        Assert.Equal("+0:r2 -db-2", PlanText.Text(withoutBudget));
+        Assert.Equal("+0:r2", Plan(Parallel, Member(1), Member(2)));
         Assert.Equal("-db-2", Plan(Parallel, Member(0), Member(1), Member(2), Member(3).Deleting()));
         Assert.Equal("+2:r2 -db-3", Plan(Parallel, Member(0), Member(1), Member(3)));
     }
@@ -94,11 +96,11 @@ public sealed class StatefulSetStepTests
     }
 
     [Fact]
-    public void OnDeleteNeverChangesTheCurrentRevision()
+    public void WithOnDeleteTheCurrentRevisionCatchesUp()
     {
         var set = Set(new() { Replicas = 1, UpdateStrategy = new() { Type = "OnDelete" } });
         var status = StatefulSetPlan.Status(set, [Member(0, "r2")], "r1", "r2", Now);
-        Assert.Equal(("r1", 0, 1), (status.CurrentRevision, status.CurrentReplicas, status.UpdatedReplicas));
+        Assert.Equal(("r2", 1, 1), (status.CurrentRevision, status.CurrentReplicas, status.UpdatedReplicas));
     }
 
     private static StatefulSet Set(StatefulSetSpec spec) =>
