@@ -35,7 +35,7 @@ public static class SchedulerApp
     /// <exception cref="KubeConfigException">The kubeconfig cannot be used.</exception>
     public static async Task RunAsync(SchedulerOptions flags, ILoggerFactory logs, CancellationToken cancellationToken)
     {
-        flags.Gates.Check(GateReader.Scheduler, logs);
+        var features = flags.Gates.Check(GateReader.Scheduler, logs, flags.EmulatedVersion);
         var time = TimeProvider.System;
         var log = logs.CreateLogger("Scheduler");
         var configuration = flags.Config is null ? new SchedulerConfiguration() : ConfigurationReader.Load(flags.Config);
@@ -71,6 +71,7 @@ public static class SchedulerApp
         DeviceWatch.Reset(devices);
         var context = new PluginContext
         {
+            Features = features,
             Binder = new PodBinder(client),
             Extenders = extenders,
             Preemption = writer,

@@ -55,7 +55,7 @@ public sealed class ConfigurationTests
     public void The_default_profile_runs_kubernetes_plugins_in_order()
     {
         using var world = new World();
-        Assert.Equal(["NodeUnschedulable", "NodeName", "TaintToleration", "NodeAffinity", "NodePorts", "NodeResourcesFit",
+        Assert.Equal(["NodeName", "NodeUnschedulable", "TaintToleration", "NodeAffinity", "NodePorts", "NodeResourcesFit",
             "VolumeRestrictions", "NodeVolumeLimits", "VolumeBinding", "VolumeZone", "PodTopologySpread", "InterPodAffinity",
             "DynamicResources", "NodeDeclaredFeatures"],
             world.Profile.Filter.Select(f => f.Name));
@@ -94,7 +94,7 @@ public sealed class ConfigurationTests
     [InlineData("profiles: [{pluginConfig: [{name: DynamicResources, args: {bindingTimeout: 5ms}}]}]", "must be at least 1 second")]
     [InlineData("parallelism: 0", "should be an integer value greater than zero")]
     [InlineData("profiles: [{pluginConfig: [{name: VolumeBinding, args: {bindTimeoutSeconds: -1}}]}]", "should not be a negative value")]
-    [InlineData("profiles: [{pluginConfig: [{name: VolumeBinding, args: {shape: []}}]}]", "args.shape\"")]
+    [InlineData("profiles: [{pluginConfig: [{name: VolumeBinding, args: {shape: [{score: 11}]}}]}]", "range 0-10")]
     [InlineData("profiles: [{pluginConfig: [{name: NodeResourcesFit, args: {scoringStrategy: {type: RequestedToCapacityRatio}}}]}]",
         "at least one point must be specified")]
     [InlineData("leaderElection: {leaderElect: perhaps}", "\"perhaps\" is not true or false")]

@@ -49,7 +49,7 @@ public sealed class PreemptionTests
         await world.ScheduleAsync(Make.Pod("p", cpu: "1", priority: 5));
         Assert.Empty(world.Evicted);
         Assert.Equal(
-            "0/1 nodes are available: 1 Insufficient cpu. no new claims to deallocate, "
+            "0/1 nodes are available: 1 Insufficient cpu. "
             + "preemption: 0/1 nodes are available: 1 No preemption victims found for incoming pod.",
             Assert.Single(world.Statuses).Message);
     }

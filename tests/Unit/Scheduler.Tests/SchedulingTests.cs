@@ -33,7 +33,7 @@ public sealed class SchedulingTests
             Make.Node("c", cpu: "1"));
         Assert.Null(await world.ScheduleAsync(Make.Pod("big", cpu: "2")));
         const string message = "0/3 nodes are available: 1 node(s) had untolerated taint(s), 2 Insufficient cpu. "
-            + "no new claims to deallocate, preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling.";
+            + "preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling.";
         Assert.Equal([$"Warning FailedScheduling: {message}"], world.Messages);
         Assert.Equal(("big", "Unschedulable", message, ""), Assert.Single(world.Statuses));
     }
@@ -62,7 +62,7 @@ public sealed class SchedulingTests
         Assert.Equal(
             "Warning FailedScheduling: 0/4 nodes are available: 1 node(s) were unschedulable, "
             + "3 node(s) didn't match Pod's node affinity/selector. "
-            + "no new claims to deallocate, preemption: not eligible due to preemptionPolicy=Never.",
+            + "preemption: not eligible due to preemptionPolicy=Never.",
             world.Messages[1]);
     }
 

@@ -129,7 +129,7 @@ public sealed class TopologyTests
         Assert.Null(await world.ScheduleAsync(Spread("w3", Hard)));
         Assert.Equal(
             "0/3 nodes are available: 1 Insufficient cpu, 1 node(s) didn't match pod topology spread constraints, 1 node(s) didn't match pod topology spread constraints (missing required label).",
-            world.Statuses[0].Message.Split(" no new claims")[0]);
+            world.Statuses[0].Message.Split(" preemption:")[0]);
         Assert.Equal(["a", "a", "b"], world.Bound.Values.Order());
     }
 

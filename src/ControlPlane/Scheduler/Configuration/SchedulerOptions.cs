@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Release;
 using MiniKube.Machinery.Hosting.Tracing;
 
 namespace MiniKube.ControlPlane.Scheduler.Configuration;
@@ -38,6 +39,9 @@ public sealed record SchedulerOptions
 
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
+
+    [Flag("emulated-version", FeatureSet.EmulationHelp)]
+    public string EmulatedVersion { get; init; } = KubernetesVersion.Release;
 
     [FlagGroup]
     public GateFlags Gates { get; init; } = new();

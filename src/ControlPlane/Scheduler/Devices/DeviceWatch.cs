@@ -33,13 +33,16 @@ internal sealed class DeviceWatch(KubeClient client, DeviceCache cache, ClaimFen
     {
         cache.Claims.Changed = ClaimChanged;
         var claims = new Sink<ResourceClaim>(cache.Claims.Replace, cache.Claims.Apply, EndLoading);
-        var slices = new Sink<ResourceSlice>((all, _, _) => ReplaceSlices(all), SliceChanged, EndLoading);
+        var tainted = new TaintedSlices(cache);
+        var slices = DeviceSink<ResourceSlice>(tainted.Replace, tainted.Apply);
+        var rules = DeviceSink<DeviceTaintRule>(tainted.Replace, tainted.Apply);
         var classes = new Sink<DeviceClass>((all, _, _) => SetClasses(all), ClassChanged, EndLoading);
         try
         {
             await new LoopGroup(time).Add("claims", Reflect(claims)).Add("slices", Reflect(slices)).Add("classes", Reflect(classes))
+                .Add("taint rules", Reflect(rules, isOptional: true))
                 .Add("allocations in doubt", fence.RunAsync)
-                .AddTask("takeover", stop => TakeOverAsync(Task.WhenAll(claims.Listed, slices.Listed, classes.Listed), stop))
+                .AddTask("takeover", stop => TakeOverAsync(Task.WhenAll(claims.Listed, slices.Listed, classes.Listed, rules.Listed), stop))
                 .RunAsync(cancellationToken);
         }
         finally
@@ -54,9 +57,9 @@ internal sealed class DeviceWatch(KubeClient client, DeviceCache cache, ClaimFen
         if (queue.Count(QueuePlace.Gated) > 0) await Task.WhenAny(_loaded.Task, Task.Delay(MaxStartDelay, time, cancellationToken));
     }
 
-    private Func<CancellationToken, Task> Reflect<T>(Sink<T> sink)
-        where T : class, IKubeObject =>
-            new Reflector<T>(client.Resource<T>(NeededFields.Reader), new() { StartsCurrent = true }, sink, time, log).RunAsync;
+    private Func<CancellationToken, Task> Reflect<T>(Sink<T> sink, bool isOptional = false)
+        where T : class, IKubeObject => new Reflector<T>(client.Resource<T>(NeededFields.Reader),
+            new() { StartsCurrent = true, IsOptional = isOptional }, sink, time, log).RunAsync;
 
     private async Task TakeOverAsync(Task listed, CancellationToken cancellationToken)
     {
@@ -81,16 +84,15 @@ internal sealed class DeviceWatch(KubeClient client, DeviceCache cache, ClaimFen
         queue.Note(new ClusterChange(change, Storage: claim));
     }
 
-    private void ReplaceSlices(IReadOnlyList<ResourceSlice> slices)
+    private Sink<T> DeviceSink<T>(Action<IEnumerable<T>> replace, Action<T, bool> apply)
     {
-        cache.Slices = slices.Aggregate(SliceIndex.Empty, (index, slice) => index.With(slice));
-        queue.Note(new ClusterChange(ClusterEvent.ResourceSlice));
-    }
+        return new((all, _, _) => Change(() => replace(all)), (one, isDeleted) => Change(() => apply(one, isDeleted)), EndLoading);
 
-    private void SliceChanged(ResourceSlice slice, bool isDeleted)
-    {
-        cache.Slices = isDeleted ? cache.Slices.Without(slice) : cache.Slices.With(slice);
-        queue.Note(new ClusterChange(ClusterEvent.ResourceSlice));
+        void Change(Action change)
+        {
+            change();
+            queue.Note(new ClusterChange(ClusterEvent.ResourceSlice));
+        }
     }
 
     private void ClassChanged(DeviceClass changed, bool isDeleted) =>

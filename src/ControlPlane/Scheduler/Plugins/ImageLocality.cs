@@ -7,23 +7,24 @@ public sealed class ImageLocality : IPreScorePlugin, IScorePlugin
 {
     public const string PluginName = "ImageLocality";
     private const long Least = 23L << 20;
-    private const long MostPerContainer = 1000L << 20;
+    private const long MostPerImage = 1000L << 20;
 
     public string Name => PluginName;
 
     public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot)
     {
-        var containers = (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers).Select(c => c.Image ?? "").ToList();
+        var containers = (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers).Select(c => c.Image ?? "");
         var volumes = (pod.Spec.Volumes ?? []).Select(v => v.Image?.Reference).OfType<string>();
+        var names = containers.Concat(volumes).Select(Tagged).ToList();
         var images = new List<(string Name, long Bytes)>();
-        foreach (var name in containers.Concat(volumes).Select(Tagged))
+        foreach (var name in names)
         {
             var (size, holders) = snapshot.Images.Get(name);
             if (holders > 0) images.Add((name, (long)(size * ((double)holders / snapshot.Nodes.Count))));
         }
 
         if (images.Count == 0) return PluginStatus.Skip;
-        state.Write(PluginName, new Wanted(images, MostPerContainer * Math.Max(1, containers.Count)));
+        state.Write(PluginName, new Wanted(images, MostPerImage * names.Count));
         return PluginStatus.Success;
     }
 

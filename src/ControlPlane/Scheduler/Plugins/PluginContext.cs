@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.Scheduler.Preemption;
 using MiniKube.ControlPlane.Scheduler.Storage;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
 
@@ -15,6 +16,8 @@ public sealed record PluginContext
 {
     /// <summary>What the plugins' <c>ReadArguments</c> returned, by plugin.</summary>
     public IReadOnlyDictionary<string, object> Arguments { get; init; } = new Dictionary<string, object>();
+
+    public FeatureSet Features { get; init; } = FeatureSet.Default;
 
     public required IPodBinder Binder { get; init; }
 

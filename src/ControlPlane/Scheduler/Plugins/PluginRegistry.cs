@@ -15,9 +15,9 @@ public static class PluginRegistry
     [
         new(SchedulingGates.PluginName, _ => new SchedulingGates()),
         new(PrioritySort.PluginName, _ => new PrioritySort()),
-        new(NodeUnschedulable.PluginName, _ => new NodeUnschedulable()),
-        new(NodeName.PluginName, _ => new NodeName()),
-        new(TaintToleration.PluginName, _ => new TaintToleration(), Weight: 3) { IdleAt = ["preScore"] },
+        new(NodeName.PluginName, _ => new NodeName()) { IdleAt = ["preFilter"] },
+        new(NodeUnschedulable.PluginName, _ => new NodeUnschedulable()) { IdleAt = ["preFilter"] },
+        new(TaintToleration.PluginName, _ => new TaintToleration(), Weight: 3) { IdleAt = ["preFilter", "preScore"] },
         new(NodeAffinity.PluginName, c => new NodeAffinity(c.ArgumentsOf(NodeAffinity.PluginName, NodeAffinity.NoneAdded)), Weight: 2,
             ReadArguments: NodeAffinity.ReadArguments),
         new(NodePorts.PluginName, _ => new NodePorts()),
@@ -25,10 +25,7 @@ public static class PluginRegistry
             ReadArguments: NodeResourcesFit.ReadArguments) { IdleAt = ["preScore", "placementScore"] },
         new(VolumeRestrictions.PluginName, _ => new VolumeRestrictions()),
         new(NodeVolumeLimits.PluginName, c => new NodeVolumeLimits(c.Storage)),
-        new(VolumeBinding.PluginName, c => new VolumeBinding(c), ReadArguments: VolumeBinding.ReadArguments)
-        {
-            IdleAt = ["preScore", "score"],
-        },
+        new(VolumeBinding.PluginName, c => new VolumeBinding(c), ReadArguments: VolumeArguments.Read),
         new(VolumeZone.PluginName, c => new VolumeZone(c.Storage)),
         new(PodTopologySpread.PluginName,
             c => new PodTopologySpread(c.ArgumentsOf(PodTopologySpread.PluginName, SpreadArguments.Default), c.Selectors), Weight: 2,
@@ -38,10 +35,11 @@ public static class PluginRegistry
         new(DynamicResources.PluginName, c => new DynamicResources(c), Weight: 2, ReadArguments: DeviceArguments.Read)
         {
             HiddenAt = ["preScore"],
+            IdleAt = ["podGroupPostFilter"],
         },
         new(DefaultPreemption.PluginName, c => new DefaultPreemption(c), ReadArguments: PreemptionArguments.Read)
         {
-            IdleAt = ["preEnqueue"],
+            IdleAt = ["preEnqueue", "podGroupPostFilter"],
         },
         new(
             NodeResourcesBalancedAllocation.PluginName,

@@ -12,11 +12,18 @@ public sealed record UtilizationShape(IReadOnlyList<(long Utilization, long Scor
     /// <exception cref="ConfigurationException">There are no points, or they are out of range or order.</exception>
     public static UtilizationShape Read(YamlObject? ratio)
     {
-        var points = (ratio?.List("shape") ?? []).Select(ReadPoint).ToList();
+        var shape = Read(ratio?.List("shape") ?? [], "requestedToCapacityRatio.shape");
         ratio?.RefuseOthers();
-        if (points.Count == 0) throw new ConfigurationException("requestedToCapacityRatio.shape: at least one point must be specified");
+        return shape;
+    }
+
+    /// <inheritdoc cref="Read(YamlObject)"/>
+    public static UtilizationShape Read(IEnumerable<YamlObject> shape, string path)
+    {
+        var points = shape.Select(ReadPoint).ToList();
+        if (points.Count == 0) throw new ConfigurationException($"{path}: at least one point must be specified");
         if (points.Zip(points.Skip(1)).Any(p => p.First.Utilization >= p.Second.Utilization))
-            throw new ConfigurationException("requestedToCapacityRatio.shape: utilization values must be sorted in increasing order");
+            throw new ConfigurationException($"{path}: utilization values must be sorted in increasing order");
         return new UtilizationShape(points);
     }
 

@@ -13,7 +13,7 @@ public static class ProfileBuilder
     public static IReadOnlySet<string> Points { get; } = new HashSet<string>(StringComparer.Ordinal)
     {
         MultiPoint, "preEnqueue", "queueSort", "preFilter", "filter", "postFilter", "preScore", "score", "reserve", "permit", "preBind",
-        "bind", "postBind", "placementGenerate", "placementScore",
+        "bind", "postBind", "placementGenerate", "placementScore", "podGroupPostFilter",
     };
 
     /// <param name="registry">The plugins to choose from; null for those of <see cref="PluginRegistry"/>.</param>
@@ -46,6 +46,7 @@ public static class ProfileBuilder
         if (bind.Count == 0) throw new ConfigurationException($"at least one bind plugin is needed for {profile}");
         _ = At<IPlacementPlugin>("placementGenerate");
         _ = At<IPlacementPlugin>("placementScore");
+        _ = At<IPlacementPlugin>("podGroupPostFilter");
         var filter = At<IFilterPlugin>("filter");
         var score = At<IScorePlugin>("score");
         var weights = SetAt(configuration, "score").Enabled.Concat(everywhere)

@@ -68,7 +68,10 @@ internal sealed partial class KubeScheduler : IAsyncDisposable
         await _log.DisposeAsync();
     }
 
-    [GeneratedRegex("""\] "(About to try|Calculated node|Pod is a potential).*pod="\w+/([^"]+)"(?: node="([^"]+)")?(?: score=(-?\d+))?""")]
+    [GeneratedRegex("""
+        \]\ "(About\ to\ try|Calculated\ node|Pods\ are\ potential).*
+        (?:pod="\w+/|pods=\[\{"name":")([^"]+)"\S*(?:\ node="([^"]+)")?(?:\ score=(-?\d+))?
+        """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Entry();
 
     private void ReadLog()
@@ -83,7 +86,7 @@ internal sealed partial class KubeScheduler : IAsyncDisposable
             if (Entry().Match(line) is not { Success: true, Groups: var groups }) continue;
             var (pod, node) = (groups[2].Value, groups[3].Value);
             if (groups[1].Value == "Calculated node") _current.Scores[node] = long.Parse(groups[4].Value, CultureInfo.InvariantCulture);
-            else if (groups[1].Value == "Pod is a potential") _current.Victims.Add((node, pod));
+            else if (groups[1].Value == "Pods are potential") _current.Victims.Add((node, pod));
             else if (!_attempts.TryAdd(pod, _current = new())) throw new InvalidOperationException($"kube-scheduler has tried {pod} twice");
         }
     }

@@ -43,7 +43,7 @@ public sealed class ExtenderTests : IAsyncLifetime
         using var world = WorldWith(FilterByName);
         world.Watch.PodAdded(Make.Pod("low", node: "a"));
         Assert.Null(await world.ScheduleAsync(Make.Pod("p", priority: 9)));
-        Assert.Equal("0/2 nodes are available: 1 busy, 1 old. no new claims to deallocate, preemption: 0/2 nodes are available: "
+        Assert.Equal("0/2 nodes are available: 1 busy, 1 old. preemption: 0/2 nodes are available: "
             + "1 No preemption victims found for incoming pod, 1 Preemption is not helpful for scheduling.", world.Statuses[0].Message);
         Assert.Equal(1, world.Queue.Count(QueuePlace.Unschedulable));
         var (node, annotations) = (Make.Node("a"), new Dictionary<string, string> { ["free"] = "1" });

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.ControlPlane.Scheduler.Plugins.InterPodAffinity;
+using MiniKube.ControlPlane.Scheduler.Plugins.Volumes;
 using MiniKube.ControlPlane.Scheduler.Profiles;
 using MiniKube.Machinery.Hosting.Options;
 
@@ -45,7 +46,7 @@ public sealed class PluginArgumentTests
     [Fact]
     public void A_bind_timeout_of_zero_and_a_resource_weight_of_100_are_accepted()
     {
-        Assert.Equal(TimeSpan.Zero, Read("VolumeBinding", "bindTimeoutSeconds: 0"));
+        Assert.Equal(TimeSpan.Zero, ((VolumeArguments)Read("VolumeBinding", "bindTimeoutSeconds: 0")).BindTimeout);
         Assert.IsType<FitArguments>(Read("NodeResourcesFit", "scoringStrategy: {resources: [{name: cpu, weight: 100}]}"));
     }
 

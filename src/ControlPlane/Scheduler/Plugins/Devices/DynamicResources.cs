@@ -94,8 +94,8 @@ internal sealed partial class DynamicResources(PluginContext context)
             return Unschedulable($"{action} of ResourceClaim completed", Writer.ReleaseAsync(claim, devices.Pod, cancellationToken));
         }
 
-        if (devices is { IsRejected: false }) return Unschedulable("still not schedulable");
-        if (devices is not null || state.SkippedFilters.Contains(PluginName)) return Unschedulable("no new claims to deallocate");
+        if (devices is not null || state.SkippedFilters.Contains(PluginName))
+            return new(new PostFilterResult(PluginStatus.Unschedulable(), null));
 
         // An earlier PreFilter has rejected the pod. Kubernetes then ends the message with these words, and does not try to preempt.
         return new(new PostFilterResult(PluginStatus.Error("not found"), null));

@@ -36,7 +36,8 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
 
         // As in Kubernetes, other pods keep their nominations if all victims were already terminating.
         var withdrawals = best.Victims.All(v => v.IsBeingDeleted) ? Task.CompletedTask : DisplaceAsync(pod, best.Node, cancellationToken);
-        return new PostFilterResult(PluginStatus.Success, best.Node, Task.WhenAll(evictions, withdrawals));
+        var found = $"preemption: found a potential placement for pod on node {best.Node}, preempting {best.Victims.Count} victims";
+        return new PostFilterResult(PluginStatus.Success with { Reasons = [found] }, best.Node, Task.WhenAll(evictions, withdrawals));
     }
 
     private static PostFilterResult Refused(string message, string? nominated) =>

@@ -45,6 +45,8 @@ internal sealed class PodVolumes
 
     public ClusterSnapshot Snapshot { get; }
 
+    public bool HasUnbound => _unbound.Count > 0;
+
     /// <summary>Whether the node can have the volumes.</summary>
     public PluginStatus Check(Node node) => Choose(node, []);
 
@@ -56,6 +58,30 @@ internal sealed class PodVolumes
         var reserved = chosen.Select(c => Reserve(Snapshot.Storage.Volumes.Get(c.Key)!, c.Value));
         var provisioned = _unbound.Select(u => u.Claim).ExceptBy(chosen.Values.Select(c => c.Name), c => c.Name, StringComparer.Ordinal);
         return (new VolumePlan(node, [.. reserved], [.. provisioned.Select(c => SelectNode(c, node))]), PluginStatus.Success);
+    }
+
+    /// <summary>For each storage class, the percentage that the claims request: of the existing volumes that they would get on the node,
+    /// or if there are none, of the capacity that their driver has published.</summary>
+    public List<long> Utilizations(Node node)
+    {
+        var chosen = new Dictionary<string, PersistentVolumeClaim>(StringComparer.Ordinal);
+        Choose(node, chosen);
+        if (chosen.Count > 0)
+        {
+            return [.. chosen.GroupBy(c => c.Value.StorageClass).Select(ofClass =>
+                Percent(ofClass.Select(c => c.Value), ofClass.Sum(c => Snapshot.Storage.Volumes.Get(c.Key)!.StorageCapacity.Value)))];
+        }
+
+        return
+        [
+            .. from ofClass in _unbound.Select(u => u.Claim).GroupBy(claim => claim.StorageClass)
+               let room = RoomFor(ofClass.Last(), node)
+               where room is not null
+               select Percent(ofClass, room.Capacity?.Value ?? 0),
+        ];
+
+        static long Percent(IEnumerable<PersistentVolumeClaim> claims, long capacity) =>
+            capacity == 0 ? 100 : (long)Math.Min(100, claims.Sum(claim => (decimal)claim.RequestedStorage.Value) * 100 / capacity);
     }
 
     /// <param name="chosen">Receives the claims that get an existing volume, by the name of the volume.</param>
@@ -123,15 +149,15 @@ internal sealed class PodVolumes
         if (Snapshot.Storage.Classes.Get(claim.StorageClass) is not { Provisioner: not ("" or NoProvisioner) } storageClass)
             return NoneAvailable;
         if (!storageClass.Allows(node)) return NoneAvailable;
-        return HasRoom(claim, storageClass, node) ? null : NotEnoughStorage;
+        return !PublishesCapacity(claim) || RoomFor(claim, node) is not null ? null : NotEnoughStorage;
     }
 
     /// <summary>Only drivers that publish their capacity can be out of storage.</summary>
-    private bool HasRoom(PersistentVolumeClaim claim, StorageClass storageClass, Node node)
-    {
-        if (_storage.Drivers.Get(storageClass.Provisioner)?.Spec?.StorageCapacity != true) return true;
-        return _storage.Capacities.List().Any(c => c.StorageClassName == storageClass.Name
+    private bool PublishesCapacity(PersistentVolumeClaim claim) => Snapshot.Storage.Classes.Get(claim.StorageClass) is { } storageClass
+        && _storage.Drivers.Get(storageClass.Provisioner)?.Spec?.StorageCapacity == true;
+
+    private CSIStorageCapacity? RoomFor(PersistentVolumeClaim claim, Node node) => !PublishesCapacity(claim) ? null
+        : _storage.Capacities.List().FirstOrDefault(c => c.StorageClassName == claim.StorageClass
             && (c.MaximumVolumeSize ?? c.Capacity) is { } most && most >= claim.RequestedStorage
             && Selector.From(c.NodeTopology).Matches(node.Labels));
-    }
 }

@@ -1,4 +1,3 @@
-using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Storage;
 using MiniKube.Machinery.Api.Errors;
@@ -6,19 +5,19 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Storage;
-using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins.Volumes;
 
 /// <summary>Requires that the node can use the pod's persistent volumes. Claims whose class waits for the first consumer get their volumes
 /// here, before the pod is bound.</summary>
-public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlugin, IPreBindPlugin, IEventHintPlugin
+public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IPreScorePlugin, IScorePlugin, IReservePlugin, IPreBindPlugin,
+    IEventHintPlugin
 {
     public const string PluginName = "VolumeBinding";
     private const string Immediate = "pod has unbound immediate PersistentVolumeClaims";
     private const string PlanNote = PluginName + "/plan";
 
-    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(10);
     private readonly PluginContext _context;
     private readonly StorageObjects _storage;
 
@@ -28,14 +27,7 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
 
     public IReadOnlyList<EventHint> Hints { get; }
 
-    /// <exception cref="ConfigurationException">The timeout is negative.</exception>
-    public static object ReadArguments(YamlObject arguments)
-    {
-        var seconds = arguments.Number("bindTimeoutSeconds") ?? (int)DefaultTimeout.TotalSeconds;
-        return seconds >= 0
-            ? TimeSpan.FromSeconds(seconds)
-            : throw new ConfigurationException("bindTimeoutSeconds: invalid BindTimeoutSeconds, should not be a negative value");
-    }
+    private VolumeArguments Arguments => _context.ArgumentsOf(PluginName, VolumeArguments.Default);
 
     public PreFilterResult PreFilter(CycleState state, PodInfo pod, ClusterSnapshot snapshot)
     {
@@ -52,6 +44,18 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
     {
         if (state.Read<PodVolumes>(PluginName) is not { } volumes || node.Node is null) return PluginStatus.Success;
         return volumes.Check(node.Node);
+    }
+
+    public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot) =>
+        state.Read<PodVolumes>(PluginName) is { HasUnbound: true } && _context.Features.IsEnabled(Gates.StorageCapacityScoring)
+            ? PluginStatus.Success
+            : PluginStatus.Skip;
+
+    /// <summary>The average over the storage classes.</summary>
+    public long Score(CycleState state, PodInfo pod, NodeInfo node)
+    {
+        if (node.Node is null || state.Read<PodVolumes>(PluginName)?.Utilizations(node.Node) is not [_, ..] utilizations) return 0;
+        return (long)Math.Round(utilizations.Average(Arguments.Shape.Score), MidpointRounding.AwayFromZero);
     }
 
     /// <summary>Other pods do not get the volumes from now on, although nothing is written yet.</summary>
@@ -96,7 +100,7 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
     private async Task WaitAsync(VolumePlan plan, CancellationToken cancellationToken)
     {
         var (time, signal) = (_context.Time, _context.StorageChanges);
-        var until = time.GetSteadyNow() + _context.ArgumentsOf(PluginName, DefaultTimeout);
+        var until = time.GetSteadyNow() + Arguments.BindTimeout;
         while (true)
         {
             var next = signal.Next;
