@@ -13,7 +13,7 @@ internal static class Schedule
         [
             [typeof(DnsTests), typeof(NetworkPolicyTests), typeof(StreamTests), typeof(WorkloadTests)],
             [typeof(AlertTests), typeof(StorageTests), typeof(NodeTests), typeof(OperatorTests)],
-            [typeof(ImageLoadTests), typeof(BadInputTests)],
+            [typeof(ImageLoadTests), typeof(BadInputTests), typeof(PodCertificateTests)],
             [typeof(MysteryTests)],
         ],
 

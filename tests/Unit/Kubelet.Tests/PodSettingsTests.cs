@@ -104,13 +104,13 @@ public sealed class PodSettingsTests
     [Fact]
     public void The_flag_overrides_a_feature_gate_of_the_file()
     {
-        const string Gates = "featureGates: {ImageVolume: true, MemoryQoS: true}";
-        var flags = new KubeletOptions { Gates = new() { Settings = ["MemoryQoS=false"] } };
+        const string Gates = "featureGates: {ImageVolume: true, ContainerStopSignals: true}";
+        var flags = new KubeletOptions { Gates = new() { Settings = ["ContainerStopSignals=false"] } };
 
         Settings(Gates, flags).Gates.Check(GateReader.Kubelet, NullLoggerFactory.Instance);
         var error = Assert.Throws<FlagException>(() => Settings(Gates).Gates.Check(GateReader.Kubelet, NullLoggerFactory.Instance));
 
-        Assert.EndsWith("MemoryQoS to true, feature is not supported by MiniKube", error.Message, StringComparison.Ordinal);
+        Assert.EndsWith("ContainerStopSignals to true, feature is not supported by MiniKube", error.Message, StringComparison.Ordinal);
     }
 
     private static KubeletSettings Settings(string fields, KubeletOptions? flags = null) => KubeletSettings.From(

@@ -34,6 +34,7 @@ internal sealed class PodParts : IAsyncDisposable
     private readonly KubeletParts _parts;
     private readonly ReferencedObjects _objects;
     private readonly TokenSource _tokens;
+    private readonly CertificateSource _certificates;
     private readonly HttpProber _http = new();
     private readonly CniRecords _cniRecords;
     private readonly ImageRepair? _repair;
@@ -45,6 +46,8 @@ internal sealed class PodParts : IAsyncDisposable
         _objects = new ReferencedObjects(parts.Client, ServerSeen, parts.Time, parts.Log, uids => Manager!.RefreshVolumes(uids),
             parts.Events, MultiTenant);
         _tokens = new TokenSource(parts.Client, ServerSeen, parts.Time);
+        _certificates = new CertificateSource(parts.Client, parts.Informers, parts.Settings.NodeName, uids => Manager!.RefreshVolumes(uids),
+            parts.Time);
         Checkpoint = new PodCheckpoint(parts.Paths, parts.Log);
         var order = MultiTenant ? StatusTurns.Order(parts.Time) : new ArrivalOrder<(string Namespace, string Uid)>();
         Status = new StatusManager(parts.Client, order, parts.Time, parts.Log, (pod, status) => Manager!.SaveStatus(pod, status));
@@ -170,6 +173,7 @@ internal sealed class PodParts : IAsyncDisposable
             Paths = _parts.Paths,
             Objects = _objects,
             Tokens = _tokens,
+            Certificates = _certificates,
             Storage = storage,
             Drivers = Drivers,
             Images = Images,
@@ -259,6 +263,7 @@ internal sealed class PodParts : IAsyncDisposable
     {
         Images.ForgetPod(uid);
         _tokens.ForgetPod(uid);
+        _certificates.ForgetPod(uid);
         Services.State.ForgetPod(uid);
     }
 }

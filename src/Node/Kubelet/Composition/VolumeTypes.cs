@@ -25,6 +25,8 @@ public sealed record VolumeServices
 
     public required ITokenSource Tokens { get; init; }
 
+    public ICertificateSource? Certificates { get; init; }
+
     public required IStorageObjects Storage { get; init; }
 
     public required CsiDrivers Drivers { get; init; }
@@ -57,8 +59,8 @@ public static class VolumeTypes
         new ShownInPodFolder(new DiskType(services.Paths), services.Paths),
         new ShownInPodFolder(Local(services), services.Paths),
         new ShownInPodFolder(new LoopType(services.Paths), services.Paths),
-        new ProjectedType(services.Paths, new ProjectedSources(services.Objects, services.Tokens), new AtomicWriter(services.Time),
-            new ProjectedMemory(services.Paths) { MultiTenant = services.MultiTenant }),
+        new ProjectedType(services.Paths, new ProjectedSources(services.Objects, services.Tokens, services.Certificates),
+            new AtomicWriter(services.Time), new ProjectedMemory(services.Paths) { MultiTenant = services.MultiTenant }),
         new CsiType(services.Drivers, new CsiAttachments(services.Storage, services.NodeName, services.IsReportedInUse, services.Time),
             services.Storage, services.Tokens, services.Paths),
         new NfsType(services.Paths, services.MountNfs, services.Time),

@@ -69,7 +69,7 @@ public sealed class HttpProberTests
         var problem = await hooks.RunAsync(Pod(), Container("main"), "id", new() { HttpGet = action }, "127.0.0.1",
             TimeSpan.FromSeconds(30), default);
 
-        Assert.Equal(("application/json|1,ü|a/b|kube-lifecycle/1.36", null), (seen, problem));
+        Assert.Equal(("application/json|1,ü|a/b|kube-lifecycle/1.37", null), (seen, problem));
     }
 
     [Theory]

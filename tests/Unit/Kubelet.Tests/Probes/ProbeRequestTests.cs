@@ -52,7 +52,7 @@ public sealed class ProbeRequestTests : IProber, IDisposable
         var lines = await AnswerAsync("HTTP/1.0 200 OK\r\n\r\n");
 
         Assert.Equal(
-            ["Connection: close", "GET /a/../b HTTP/1.1", $"Host: 127.0.0.1:{Port}", "User-Agent: kube-probe/1.36", "X-A: 1", "X-A: 2"],
+            ["Connection: close", "GET /a/../b HTTP/1.1", $"Host: 127.0.0.1:{Port}", "User-Agent: kube-probe/1.37", "X-A: 1", "X-A: 2"],
             lines.Order(StringComparer.Ordinal));
         Assert.Equal(ProbeVerdict.Success, (await outcome).Verdict);
     }

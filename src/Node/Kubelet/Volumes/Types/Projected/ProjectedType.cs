@@ -60,8 +60,8 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
             var content = new Content(storage) { RefreshAt = context.Now + RepairInterval };
             foreach (var source in projection.Sources ?? [])
             {
-                var refresh =
-                    await sources.ProjectAsync(context.Pod, source, projection.DefaultMode, context.Facts, content.Add, cancellationToken);
+                var refresh = await sources.ProjectAsync(context.Pod, context.Source.Name, source, projection.DefaultMode, context.Facts,
+                    content.Add, cancellationToken);
                 if (refresh < content.RefreshAt) content.RefreshAt = refresh;
             }
             storage.MakeRoom(context, mounted.HostPath, content.Bytes);
