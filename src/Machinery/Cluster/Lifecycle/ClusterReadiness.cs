@@ -66,7 +66,11 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
         var nodes = await WaitForKubeletsAsync(cancellationToken).ConfigureAwait(false);
         var proxies = started.Where(p => p.Spec.Kind == ProcessKind.Proxy && nodes.Numbers.Contains(p.Spec.Node) && p.PausedAt is null);
         using var http = HealthProbe.CreateClient(ProbeTimeout);
-        await new ProxyReadiness((proxy, token) => HealthProbe.CheckAsync(proxy, http, token), cluster.Timeout, time)
+        await new ProxyReadiness((proxy, token) =>
+            {
+                RequireProcesses(process => process == proxy);
+                return HealthProbe.CheckAsync(proxy, http, token);
+            }, cluster.Timeout, time)
             .WaitAsync(proxies.Select(p => p.Spec), cancellationToken).ConfigureAwait(false);
         return nodes;
     }
