@@ -12,9 +12,9 @@ public sealed class FeatureGateTests : IDisposable
     public void Dispose() => Directory.Delete(_paths.Root, recursive: true);
 
     [Theory]
-    [InlineData("WatchList=true", " ", " ")]
-    [InlineData("MaxUnavailableStatefulSet=true", "1 ", "3 ")]
-    [InlineData("MaxUnavailableStatefulSet=false,VolumeLimitScaling=true", " false", " true")]
+    [InlineData("WatchList=true", "1 false", "3 true")]
+    [InlineData("VolumeLimitScaling=false", "1 ", "3 ")]
+    [InlineData("MaxUnavailableStatefulSet=false", " false", " true")]
     public async Task A_field_exists_only_if_its_gate_is_enabled(string gates, string defaults, string given)
     {
         await using var cluster = await TestCluster.StartAsync(Clusters.Bare with { ApiServerFlags = [$"--feature-gates={gates}"] });
@@ -29,10 +29,10 @@ public sealed class FeatureGateTests : IDisposable
     {
         var ports = ClusterPorts.Free();
         var driver = new CSIDriver { Metadata = new() { Name = "old" }, Spec = new() { PreventPodSchedulingIfMissing = true } };
-        await using (var before = await StartAsync("--feature-gates=VolumeLimitScaling=true"))
+        await using (var before = await StartAsync())
             driver = await before.Admin.Resource<CSIDriver>().CreateAsync(driver, default);
 
-        await using var after = await StartAsync();
+        await using var after = await StartAsync("--feature-gates=VolumeLimitScaling=false");
         driver = await after.Admin.Resource<CSIDriver>()
             .UpdateAsync(driver with { Spec = driver.Spec! with { RequiresRepublish = true } }, default);
 
@@ -41,6 +41,18 @@ public sealed class FeatureGateTests : IDisposable
         Task<HostedCluster> StartAsync(params string[] flags) => HostedCluster.StartAsync(
             new() { Nodes = 0, Scheduler = false, Controllers = [], ApiServerFlags = flags }, _paths, ports, NullLoggerFactory.Instance,
             default);
+    }
+
+    [Theory]
+    [InlineData("1.36", " ", false)]
+    [InlineData("1.37", "1 false", true)]
+    public async Task The_emulated_release_decides_the_fields_and_the_kinds(string release, string defaults, bool hasNewKinds)
+    {
+        await using var cluster = await TestCluster.StartAsync(new() { EmulatedVersion = release });
+
+        Assert.Equal(defaults, await ApplyAsync(cluster, "web", withFields: false));
+        await cluster.WaitForAsync("pod/web-0", "Ready");
+        Assert.Equal(hasNewKinds, await Record.ExceptionAsync(() => cluster.ListAsync("devicetaintrules")) is null);
     }
 
     private static async Task<string> ApplyAsync(TestCluster cluster, string name, bool withFields)

@@ -87,6 +87,7 @@ internal sealed class RehearseCommand(TimeProvider time)
         var request = new RehearsalRequest(faults, [.. copy.Unread], copy.Objects.Count(), changes.Count, kept?.Seed)
         {
             HasAutoscaler = result.GetValue(_autoscaler),
+            Release = copy.Release,
         };
         var (run, failure) = await TryAsync(request, copy, changes, cancellationToken);
         var start = run.Start!;

@@ -36,6 +36,7 @@ internal sealed class ExploreFlags
         _gates = Flag<string[]>("--feature-gates", "LIST", "feature gates of the clusters, as NAME=true,...");
     private readonly Option<string?>
         _command = Flag<string?>("--scenario-command", "COMMAND", "a shell command as the scenario; it gets KUBECONFIG"),
+        _emulated = Flag<string?>("--emulated-version", "RELEASE", "give the clusters the gates and kinds of the previous Kubernetes"),
         _check = Flag<string?>("--check", "COMMAND", "a shell command that fails if something is wrong at the end of a run"),
         _workload = Flag<string?>("--workload", "TYPE/NAME", "the workload that the program replaces, if there are several"),
         _fromProgram = Flag<string?>("--from-program", "COMMAND", "the program of the older release, and its arguments"),
@@ -68,7 +69,7 @@ internal sealed class ExploreFlags
         _program.AddTo(command);
         Add(_fromFiles, _fromKustomizations, _fromProgram);
         Add(_only, _skip, _shard, _resume, _ignore, _accept, _patience, _quiet, _timeout, _parallelism);
-        Add(_nodes, _gpus, _podRules, _pool, _gates, _certManager, _output);
+        Add(_nodes, _gpus, _podRules, _pool, _gates, _emulated, _certManager, _output);
 
         void Add(params Option[] options) => Array.ForEach(options, command.Options.Add);
     }
@@ -164,6 +165,7 @@ internal sealed class ExploreFlags
         LoadBalancerPool = result.GetValue(_pool),
         Gpus = SimulatedGpus.Validate(result.GetValue(_gpus)) is { } problem ? throw new CommandException(problem) : result.GetValue(_gpus),
         CertManager = result.GetValue(_certManager),
+        EmulatedVersion = result.GetValue(_emulated),
         ApiServerFlags = Values(result, _gates) is [_, ..] gates ? [$"{_gates.Name}={string.Join(',', gates)}"] : [],
     };
 

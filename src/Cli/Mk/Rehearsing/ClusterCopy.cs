@@ -44,6 +44,7 @@ internal sealed class ClusterCopy(string source)
         Row("v1", "PersistentVolumeClaim", Volumes),
         Row("resource.k8s.io/v1", "DeviceClass", Devices),
         Row("resource.k8s.io/v1", "ResourceSlice", Devices),
+        Row("resource.k8s.io/v1", "DeviceTaintRule", "the verdicts assume that no rule taints a device"),
         Row("resource.k8s.io/v1", "ResourceClaimTemplate", Devices),
         Row("resource.k8s.io/v1", "ResourceClaim", Devices),
         Row("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", Webhooks),
@@ -75,6 +76,15 @@ internal sealed class ClusterCopy(string source)
 
     /// <summary>By the key of each pod, its node. That is empty if it has none.</summary>
     public IReadOnlyDictionary<string, string> Placements => _placements;
+
+    /// <summary>The release to emulate: the previous one if no node is newer than that, and no object needs the current one.</summary>
+    public string Release => NewestKubelet is { } newest && newest <= KubernetesVersion.Previous && !Has("DeviceTaintRule")
+        ? $"{KubernetesVersion.Previous}"
+        : KubernetesVersion.Release;
+
+    private Version? NewestKubelet => Nodes.Max(node =>
+        node.Status?.NodeInfo?.KubeletVersion?.TrimStart('v').Split('.') is [var major, var minor, ..]
+        && Version.TryParse($"{major}.{minor}", out var release) ? release : null);
 
     public bool HasCsiVolumes { get; private set; }
 
@@ -130,6 +140,8 @@ internal sealed class ClusterCopy(string source)
                 : $"The copy lacks {string.Join(", ", kinds.Select(kind => kind.Type.GroupResource))}, so {kinds.Key}.";
         }
 
+        if (NewestKubelet > KubernetesVersion.Number)
+            yield return $"The cluster runs Kubernetes {NewestKubelet}, and the verdicts follow the rules of {KubernetesVersion.Release}.";
         foreach (var remark in Remarks) yield return remark;
         if (_placements.Values.Count(node => node.Length > 0 && !_nodes.ContainsKey(node)) is > 0 and var astray)
             yield return $"Left out, because the copy lacks their nodes: {Report.Count(astray, "pod")}.";

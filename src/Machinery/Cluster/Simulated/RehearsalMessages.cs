@@ -56,6 +56,9 @@ public sealed record RehearsalRequest(
     /// <summary>If the folder of a new simulated cluster has a file of this name, the cluster starts with its objects.</summary>
     public const string SeedFile = "seed";
 
+    /// <summary>The release of Kubernetes that the copy emulates. If null, it is the current one.</summary>
+    public string? Release { get; init; }
+
     /// <summary>Whether an autoscaler may add nodes. If null, the copy decides.</summary>
     public bool? HasAutoscaler { get; init; }
 }

@@ -36,6 +36,9 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
 
     private string Tenancy => settings.MultiTenant ? "--multi-tenant=true" : "--multi-tenant=false";
 
+    /// <summary>The scheduler and the controllers emulate the same release as the API server.</summary>
+    private IEnumerable<string> Emulation => settings.ApiServerFlags.Where(flag => NameOf(flag) == "--emulated-version");
+
     public StoreOptions Store()
     {
         var member = new StoreMember("store-1", paths.Store(1), StoreUrl, $"https://127.0.0.1:{ports.StorePeer}");
@@ -58,11 +61,11 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
         settings.ApiServerFlags));
 
     public SchedulerOptions Scheduler() => Bind<SchedulerOptions>(SchedulerProcess.Of(1, Plan, paths),
-        ["--leader-elect=false", "--secure-port=0", Tenancy], settings.SchedulerFlags);
+        ["--leader-elect=false", "--secure-port=0", Tenancy, .. Emulation], settings.SchedulerFlags);
 
     public ControllerManagerOptions ControllerManager() => Bind<ControllerManagerOptions>(ControllerManagerProcess.Of(1, Plan, paths),
         [
-            "--leader-elect=false", "--secure-port=0", Tenancy,
+            "--leader-elect=false", "--secure-port=0", Tenancy, .. Emulation,
             .. SimulationFlags.OfControllerManager(settings.Nodes, settings.QuickEviction),
             // The add-on that this controller starts needs real nodes, and Kubernetes does not have it.
             $"--controllers={string.Join(',', settings.Controllers.Append("-gateway-addon-controller"))}",
@@ -72,13 +75,11 @@ internal sealed class ClusterFlags(ClusterSettings settings, ClusterPaths paths,
     public CloudControllerManagerOptions CloudControllerManager(string config) => Bind<CloudControllerManagerOptions>(
         CloudControllerManagerProcess.Of(1, paths), ["--leader-elect=false", "--secure-port=0", Tenancy, $"--cloud-config={config}"], []);
 
-    /// <summary>Waits for a slow store, and has the default gates of Kubernetes unless the user sets them. Without tenants, it
-    /// leaves out the guards too, so that a test can act as any node.</summary>
+    /// <summary>Waits for a slow store. Without tenants, it leaves out the guards too, so that a test can act as any node.</summary>
     public static ApiServerOptions ForTests(ApiServerOptions options) => options with
     {
         Protections = options.HasTenants,
         TrustsLoopback = true,
-        FeatureGates = ["MaxUnavailableStatefulSet=false", "VolumeLimitScaling=false", .. options.FeatureGates],
         Store = options.Store with { AttemptTimeout = StorePatience, WriteBudget = StorePatience, ReadBudget = StorePatience },
     };
 

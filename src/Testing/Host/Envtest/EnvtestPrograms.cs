@@ -65,6 +65,7 @@ internal static class EnvtestPrograms
         {
             Nodes = nodes,
             MultiTenant = server.HasTenants,
+            ApiServerFlags = [$"--emulated-version={server.EmulatedVersion}"],
             ControllerManagerFlags =
             [
                 $"--cluster-signing-cert-file={EnvtestCredentials.Signer(parts.Paths)}",

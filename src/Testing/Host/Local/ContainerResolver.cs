@@ -103,7 +103,7 @@ internal sealed class ContainerResolver(LocalSession session, CachedObjects obje
             List<KeyValuePair<string, VolumeFile>> files = [];
             var projected = new ProjectedSources(sources, sources);
             foreach (var source in projection.Sources ?? [])
-                await projected.ProjectAsync(pod, source, projection.DefaultMode, _facts, files.AddRange, cancellationToken);
+                await projected.ProjectAsync(pod, volume.Name, source, projection.DefaultMode, _facts, files.AddRange, cancellationToken);
             return LocalMounts.Of(mount.MountPath, VariableExpansion.SubPath(mount, env), files);
         }
         catch (VolumeException e) when (_last?.Mounts.FirstOrDefault(m => m.Path == empty.Path) is { } last)

@@ -13,6 +13,7 @@ using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Hosting.Release;
 using MiniKube.Node.Simulator;
 using MiniKube.Node.Simulator.Behaviors;
 using MiniKube.Node.Simulator.Running;
@@ -66,6 +67,9 @@ internal sealed class CopyCluster : IAsyncDisposable
         var patience = TimeSpan.FromSeconds(QuietPeriod.TimeoutSeconds);
         Client = ClusterCredentials.HostClient(cluster.Paths, new KubeClientOptions().Patiently(patience));
     }
+
+    /// <summary>The release whose decisions the scheduler and the controllers make.</summary>
+    public string Release { get; set; } = KubernetesVersion.Release;
 
     public required CopyStore Store { get; init; }
 
@@ -130,6 +134,7 @@ internal sealed class CopyCluster : IAsyncDisposable
                 SecurePort = 0,
                 LeaderElection = new() { LeaderElect = false },
             },
+            EmulatedVersion = Release,
             NodeMonitorGracePeriod = Never,
             NodeStartupGracePeriod = Never,
             NodeEvictionRate = 1e6,
@@ -141,6 +146,7 @@ internal sealed class CopyCluster : IAsyncDisposable
             Kubeconfig = _cluster.Paths.AdminKubeconfig,
             SecurePort = 0,
             LeaderElection = new() { LeaderElect = false },
+            EmulatedVersion = Release,
             Queue = new QueueOptions { InitialBackoff = TimeSpan.FromMilliseconds(10), MaxBackoff = TimeSpan.FromMilliseconds(50) },
             Diagnosed = (pod, diagnosis) => _rejections[pod.Uid] = new Rejection(diagnosis.DescribeFilters(), diagnosis.Causes()),
         };

@@ -31,6 +31,7 @@ internal static class RehearseCommand
         {
             await using var cluster = await CopyCluster.StartAsync(Lines(input, request.Objects), Path.Combine(folder.Path, "copy"),
                 new ClusterLog(), stop.Token);
+            cluster.Release = request.Release ?? cluster.Release;
             var running = new Rehearsal(cluster, request, Send).RunAsync([.. Lines(input, request.Changes)], stop.Token);
             var closed = Task.Factory.StartNew(input.ReadToEnd, CancellationToken.None, TaskCreationOptions.LongRunning,
                 TaskScheduler.Default);

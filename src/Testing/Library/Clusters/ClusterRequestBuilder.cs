@@ -28,7 +28,9 @@ internal static class ClusterRequestBuilder
             Scheduler = options.Scheduler,
             CertManager = options.CertManager,
             LoadBalancerPool = options.LoadBalancerPool,
-            ApiServerFlags = options.ApiServerFlags,
+            ApiServerFlags = options.EmulatedVersion is { } release
+                ? [$"--emulated-version={release}", .. options.ApiServerFlags]
+                : options.ApiServerFlags,
             SchedulerFlags = options.SchedulerFlags,
             ControllerManagerFlags = options.ControllerManagerFlags,
         };

@@ -13,6 +13,10 @@ public sealed record TestClusterOptions
     /// <summary>Whether the pods of a dead node are evicted after about six seconds, instead of six minutes as in Kubernetes.</summary>
     public bool QuickEviction { get; init; }
 
+    /// <summary>The release of Kubernetes whose feature gates and kinds the cluster has, such as <c>1.36</c>. It can be the current
+    /// release, which is the default, or the one before.</summary>
+    public string? EmulatedVersion { get; init; }
+
     /// <summary>Whether the control plane has the limits of <c>mk init --multi-tenant</c>, which Kubernetes does not have.</summary>
     public bool MultiTenant { get; init; }
 

@@ -70,7 +70,7 @@ internal static class Readiness
         var headers = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase)
         {
             ["Host"] = $"127.0.0.1:{port}",
-            ["User-Agent"] = "kube-probe/1.36",
+            ["User-Agent"] = "kube-probe/1.37",
             ["Accept"] = "*/*",
             ["Connection"] = "close",
         };

@@ -67,15 +67,15 @@ public sealed class OtherSystemsTests : IDisposable
     [Theory]
     [InlineData("""Client Version: version.Info{Major:"1", Minor:"20", GitVersion:"v1.20.2", GoVersion:"go1.15.9"}""", "1.20")]
     [InlineData("Client Version: v1.34.4+k3s1\nKustomize Version: v5.5.0", "1.34")]
-    [InlineData("Client Version: v1.35.0", null)]
-    [InlineData("Client Version: v1.37.1", null)]
-    [InlineData("Client Version: v1.38.0", "1.38")]
+    [InlineData("Client Version: v1.36.0", null)]
+    [InlineData("Client Version: v1.38.1", null)]
+    [InlineData("Client Version: v1.39.0", "1.39")]
     [InlineData("Client Version: v0.0.0-master", null)]
     [InlineData("unknown flag", null)]
     public async Task A_kubectl_outside_the_version_skew_gets_a_warning(string printed, string? version)
     {
         var kubectl = await InstallAsync("kubectl", $"echo '{printed}'");
-        Assert.Equal(version is null ? [] : [(false, $"{kubectl} has version {version}, and the cluster 1.36")],
+        Assert.Equal(version is null ? [] : [(false, $"{kubectl} has version {version}, and the cluster 1.37")],
             (await KubectlSkew.FindAsync(kubectl, default)).Select(problem => (problem.IsFatal, problem.Title)));
     }
 

@@ -44,7 +44,7 @@ public sealed class RehearsalInputTests : IDisposable
 
         Assert.DoesNotContain("hunter2", copy.Text(), StringComparison.Ordinal);
         Assert.Contains("\"env\":\"live\"", copy.Text(), StringComparison.Ordinal);
-        Assert.Contains("Fields that Kubernetes 1.36 lacks are ignored: Pod \"spec.fromTheFuture\".", copy.Notes());
+        Assert.Contains("Fields that Kubernetes 1.37 lacks are ignored: Pod \"spec.fromTheFuture\".", copy.Notes());
         Assert.Equal(copy.Text(), again.Text());
         Assert.Contains("The copy lacks poddisruptionbudgets.policy, so drains are not judged.", again.Notes());
         Assert.Equal(copy.Notes().SkipLast(1), again.Notes());

@@ -22,9 +22,4 @@ public sealed class EnvtestOptionsTests
     [InlineData("true")]
     public void The_variable_must_be_a_count(string value) => Assert.Contains("--nodes",
         EnvtestOptions.Bind([], name => name == "MK_ENVTEST_NODES" ? value : null).Text, StringComparison.Ordinal);
-
-    [Fact]
-    public void The_gates_of_a_suite_come_after_the_defaults() => Assert.Equal(
-        ["MaxUnavailableStatefulSet=false", "VolumeLimitScaling=false", "VolumeLimitScaling=true"],
-        EnvtestOptions.Bind(["--feature-gates=VolumeLimitScaling=true"], _ => null).Options!.Server.FeatureGates);
 }

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.Cli.Mk.Commands.Simulated;
 
@@ -40,13 +41,20 @@ internal sealed class SimulatedOptions(ComponentOptions components)
         HelpName = "GPUS",
     };
 
+    private readonly Option<string?> _emulated = new("--emulated-version")
+    {
+        Description = $"with {Flag}: the release of Kubernetes whose feature gates and kinds the cluster has: "
+            + $"{KubernetesVersion.Previous} or {KubernetesVersion.Release} (default)",
+        HelpName = "RELEASE",
+    };
+
     public IEnumerable<Option> All => [_simulated, .. Settings];
 
     /// <summary>The options for those components that a simulated cluster has.</summary>
     public IEnumerable<Option> OfComponents =>
         [components.Of(ProcessKind.ApiServer), components.Of(ProcessKind.Scheduler), components.Of(ProcessKind.ControllerManager)];
 
-    private Option[] Settings => [_controllers, _noScheduler, _certManager, _pool, _gpus];
+    private Option[] Settings => [_controllers, _noScheduler, _certManager, _pool, _gpus, _emulated];
 
     /// <exception cref="CommandException">One of the settings is given.</exception>
     public void RequireUnused(ParseResult result)
@@ -67,10 +75,14 @@ internal sealed class SimulatedOptions(ComponentOptions components)
             None => null,
             var gpus => gpus,
         },
-        ApiServerFlags = components.Merge(result, ProcessKind.ApiServer, spec.ApiServerFlags),
+        ApiServerFlags = components.Merge(result, ProcessKind.ApiServer, WithEmulation(result, spec.ApiServerFlags)),
         SchedulerFlags = components.Merge(result, ProcessKind.Scheduler, spec.SchedulerFlags),
         ControllerManagerFlags = components.Merge(result, ProcessKind.ControllerManager, spec.ControllerManagerFlags),
     };
+
+    private IReadOnlyList<string> WithEmulation(ParseResult result, IReadOnlyList<string> flags) => result.GetValue(_emulated) is { } text
+        ? [.. flags.Where(flag => flag.Split('=')[0] != _emulated.Name), $"{_emulated.Name}={text}"]
+        : flags;
 
     private List<string> MergeControllers(ParseResult result, IReadOnlyList<string> saved)
     {
