@@ -96,6 +96,8 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
         "endpointslices.discovery.k8s.io" => stored.Labels.GetValueOrDefault("endpointslice.kubernetes.io/managed-by", "")
             .EndsWith("-controller.k8s.io", StringComparison.Ordinal),
         "serviceaccounts" => stored.Namespace == "kube-system",
+        "clustertrustbundles.certificates.k8s.io" =>
+            stored.Name.StartsWith("kubernetes.io:kube-apiserver-serving:", StringComparison.Ordinal),
 
         // Which old revisions a Deployment has depends on how many changes its operator has handled at once.
         "replicasets.apps" => stored.Labels.ContainsKey("pod-template-hash") && stored.As<ReplicaSet>().Spec?.Replicas == 0,
