@@ -60,8 +60,8 @@ public sealed class ConfigurationTests
             "DynamicResources", "NodeDeclaredFeatures"],
             world.Profile.Filter.Select(f => f.Name));
         Assert.Equal(
-            [("TaintToleration", 3), ("NodeAffinity", 2), ("NodeResourcesFit", 1), ("PodTopologySpread", 2), ("InterPodAffinity", 2),
-                ("DynamicResources", 2), ("NodeResourcesBalancedAllocation", 1), ("ImageLocality", 1)],
+            [("TaintToleration", 3), ("NodeAffinity", 2), ("NodeResourcesFit", 1), ("VolumeBinding", 1), ("PodTopologySpread", 2),
+                ("InterPodAffinity", 2), ("DynamicResources", 2), ("NodeResourcesBalancedAllocation", 1), ("ImageLocality", 1)],
             world.Profile.Score.Select(s => (s.Plugin.Name, s.Weight)));
     }
 

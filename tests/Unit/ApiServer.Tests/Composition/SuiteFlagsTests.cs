@@ -27,7 +27,7 @@ public sealed class SuiteFlagsTests : IDisposable
 
     [Theory]
     [InlineData("--feature-gates=Nope=true", "unrecognized feature gate: Nope")]
-    [InlineData("--feature-gates=NodeSwap=false", "cannot set feature gate NodeSwap to false, feature is locked to true")]
+    [InlineData("--feature-gates=UserNamespacesSupport=false", "UserNamespacesSupport to false, feature is locked to true")]
     [InlineData("--feature-gates=GenericWorkload=true,WatchList=false", "GenericWorkload to true, .*; .* WatchList to false")]
     [InlineData("--feature-gates=AllBeta=true", "AllBeta to true")]
     [InlineData("--feature-gates=WatchList", "missing bool value for WatchList")]

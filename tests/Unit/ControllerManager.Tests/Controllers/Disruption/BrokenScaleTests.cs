@@ -182,7 +182,8 @@ public sealed class BrokenScaleTests
             Status = new() { Conditions = [new() { Type = "ScaledToZero", Status = before }] },
         };
         var scaleAndMetric = $$"""
-            {"spec":{"replicas":{{replicas}} },"status":{"replicas":{{replicas}},"selector":"a=b"},"items":[{"value":"{{jobs}}"}]}
+            {"spec":{"replicas":{{replicas}} },"status":{"replicas":{{replicas}},"selector":"a=b"},
+             "items":[{"value":"{{jobs}}","timestamp":"2030-01-01T00:00:00Z"}]}
             """;
 
         var status = await StatusAsync(autoscaler, c => new PodAutoscalerController(c, new()), new FakeTimeProvider(), _ => scaleAndMetric,
