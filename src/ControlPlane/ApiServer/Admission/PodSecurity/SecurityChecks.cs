@@ -29,6 +29,7 @@ internal static class SecurityChecks
         new("sysctls", Baseline, 27, KernelChecks.Sysctls(27)),
         new("sysctls", Baseline, 29, KernelChecks.Sysctls(29)),
         new("sysctls", Baseline, 32, KernelChecks.Sysctls(32)),
+        new("sysctls", Baseline, 37, KernelChecks.Sysctls(37)),
         new("windowsHostProcess", Baseline, 0, HostChecks.WindowsProcess),
         new("allowPrivilegeEscalation", Restricted, 8, PrivilegeChecks.Escalation),
         new("allowPrivilegeEscalation", Restricted, 25, UnlessWindows(PrivilegeChecks.Escalation)),
