@@ -43,8 +43,13 @@ internal sealed class TaintedSlices(DeviceCache cache)
     {
         lock (_gate)
         {
+            // Most changes are of the status, which counts evictions.
+            var hasSameSpec = !isDeleted && _rules.TryGetValue(rule.Name, out var old) && old.Spec == rule.Spec;
             Put(_rules, rule, isDeleted);
-            Rebuild();
+            if (!hasSameSpec)
+            {
+                Rebuild();
+            }
         }
     }
 

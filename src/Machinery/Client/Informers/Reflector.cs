@@ -119,8 +119,13 @@ public sealed class Reflector<T>
             catch (StatusException e) when (_scope.IsOptional && e.Code is 403 or 404)
             {
                 // Objects that were listed stay known, because another API server may still serve them.
-                if (!_hasReplaced) _sink.Replace([], [], "0");
-                _hasReplaced = true;
+                if (!_hasReplaced)
+                {
+                    ClientLog.ReflectorFailed(_log, Kind, PauseWhileMissing, e.Message);
+                    _sink.Replace([], [], "0");
+                    _hasReplaced = true;
+                }
+
                 await Task.Delay(Jittered(PauseWhileMissing), _time, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             }

@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Certificates;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Certificates;
@@ -23,24 +24,22 @@ internal static class IssuedCertificates
             errors.Rule(at, "<certificate data>", Refuse(Encoding.UTF8.GetString(now)));
     }
 
-    private static string? Refuse(ReadOnlySpan<char> rest)
+    private static string? Refuse(string pem)
     {
-        bool any = false;
-        while (PemEncoding.TryFind(rest, out PemFields block))
+        var blocks = TrustBundles.Blocks(pem);
+        foreach (var (label, der) in blocks)
         {
-            if (rest[block.Label] is not "CERTIFICATE")
-                return $"only CERTIFICATE PEM blocks are allowed, found \"{rest[block.Label]}\"";
+            if (label != TrustBundles.CertificateLabel)
+                return $"only CERTIFICATE PEM blocks are allowed, found \"{label}\"";
             try
             {
-                using var certificate = X509Certificate2.CreateFromPem(rest[block.Location]);
+                using var certificate = X509CertificateLoader.LoadCertificate(der);
             }
             catch (CryptographicException e)
             {
                 return e.Message;
             }
-            any = true;
-            rest = rest[block.Location.End..];
         }
-        return any ? null : "must contain at least one CERTIFICATE PEM block";
+        return blocks.Count > 0 ? null : "must contain at least one CERTIFICATE PEM block";
     }
 }

@@ -61,9 +61,8 @@ internal sealed class CertificateSource : ICertificateSource
         _renewals[id] = renewal = renewal.After(_requests.Value.Get(pod.Namespace, renewal.Pending?.Name ?? ""), now);
         if (renewal.NeedsRequest(now))
         {
-            var key = PodKey.Generate(source.KeyType);
-            var request = await RequestAsync(pod, source, key, cancellationToken);
-            _renewals[id] = renewal = renewal with { Pending = (request.Name, key.Pem, now) };
+            var (name, key) = await RequestAsync(pod, source, cancellationToken);
+            _renewals[id] = renewal = renewal with { Pending = (name, key, now) };
         }
 
         return renewal.Current(now);
@@ -78,7 +77,8 @@ internal sealed class CertificateSource : ICertificateSource
         }
     }
 
-    private async Task<PodCertificateRequest> RequestAsync(Pod pod, PodCertificateProjection source, PodKey key,
+    /// <summary>The key is generated only when the API server has answered, because an RSA key takes seconds.</summary>
+    private async Task<(string Name, string Key)> RequestAsync(Pod pod, PodCertificateProjection source,
         CancellationToken cancellationToken)
     {
         try
@@ -87,6 +87,7 @@ internal sealed class CertificateSource : ICertificateSource
             var account = await _client.Resource<ServiceAccount>()
                 .GetAsync(pod.Namespace, spec.ServiceAccountName ?? "default", cancellationToken);
             var node = await _client.Resource<KubeNode>().GetAsync(null, spec.NodeName!, cancellationToken);
+            var key = PodKey.Generate(source.KeyType);
             var request = new PodCertificateRequest
             {
                 ApiVersion = "certificates.k8s.io/v1",
@@ -111,7 +112,7 @@ internal sealed class CertificateSource : ICertificateSource
                     StubPkcs10Request = key.Request,
                 },
             };
-            return await _client.Resource<PodCertificateRequest>().CreateAsync(request, cancellationToken);
+            return ((await _client.Resource<PodCertificateRequest>().CreateAsync(request, cancellationToken)).Name, key.Pem);
         }
         catch (StatusException e) when (!e.IsServiceUnavailable && !e.IsTimeout)
         {
