@@ -26,11 +26,13 @@ public sealed class GateSettingsTests
     [InlineData("1.37", "", true)]
     [InlineData("1.37", "HPAScaleToZero=false", false)]
     [InlineData("1.36", "", false)]
+    [InlineData("v1.36.0", "", false)]
     [InlineData("kube=1.36", "HPAScaleToZero=true", true)]
     public void The_emulated_release_decides_the_defaults(string release, string setting, bool isEnabled) => Assert.Equal(isEnabled,
         FeatureSet.Of(GateReader.ApiServer, setting.Length > 0 ? [setting] : [], release).IsEnabled(Gates.HPAScaleToZero));
 
     [Theory]
+    [InlineData("1.36.2", "WatchList=true", "--emulated-version must be 1.36 or 1.37")]
     [InlineData("1.35", "WatchList=true", "--emulated-version must be 1.36 or 1.37")]
     [InlineData("1.36", "HPAGeneration=true", "feature is PreAlpha at emulated version 1.36")]
     [InlineData("1.36", "ClusterTrustBundle=true", "feature is not supported by MiniKube")]

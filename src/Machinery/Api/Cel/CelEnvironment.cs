@@ -40,7 +40,7 @@ public sealed class CelEnvironment
         _inputs = [.. variables.Select((v, i) => new InputVariable(v.Name, i, v.Type) { Type = v.Type })];
     }
 
-    /// <summary>What Kubernetes 1.36 offers to all expressions. It has no variables.</summary>
+    /// <summary>What Kubernetes offers to all expressions. It has no variables.</summary>
     public static CelEnvironment Kubernetes { get; } = new(FunctionsOf(KubernetesLibraries.Functions), []);
 
     /// <summary>In the order in which <see cref="CelProgram.Evaluate"/> takes their values.</summary>

@@ -36,16 +36,17 @@ public sealed class FeatureSet
         return new FeatureSet(release, GateSettings.Read(settings, reader, release));
     }
 
-    /// <param name="text">Such as <c>1.36</c> or <c>kube=1.36</c>.</param>
+    /// <param name="text">Such as <c>1.36</c>, <c>v1.36.0</c> or <c>kube=1.36</c>.</param>
     /// <exception cref="FlagException">The release cannot be emulated.</exception>
     public static Version ParseRelease(string text)
     {
         Version[] supported = [KubernetesVersion.Previous, KubernetesVersion.Number];
-        return Array.Find(supported, release => text == $"{release}" || text == $"kube={release}")
+        var number = text.Replace("kube=", "", StringComparison.Ordinal).TrimStart('v');
+        return Array.Find(supported, release => number == $"{release}" || number == $"{release}.0")
             ?? throw new FlagException($"--emulated-version must be {supported[0]} or {supported[1]}, not \"{text}\"");
     }
 
-    public bool IsEnabled(string gate) => Gates.IsSwitchable(gate) && _settings.TryGetValue(gate, out var isEnabled)
+    public bool IsEnabled(string gate) => Gates.Switchable.Contains(gate) && _settings.TryGetValue(gate, out var isEnabled)
         ? isEnabled
         : GateTable.All[gate].In(Release)?.IsOn == true;
 }

@@ -58,7 +58,7 @@ public static class GateSettings
             return $"{refusal}, feature is locked to {(stage.IsOn ? "true" : "false")}";
 
         var hasNoEffect = !gate.IsReadBy(reader) || gate.Mark == GateMark.Internal;
-        if (hasNoEffect || Gates.IsSwitchable(name))
+        if (hasNoEffect || Gates.Switchable.Contains(name))
             return null;
         if (isEnabled)
             return $"{refusal}, feature is not supported by MiniKube";

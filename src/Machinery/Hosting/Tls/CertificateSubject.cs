@@ -10,6 +10,10 @@ public sealed record CertificateSubject(string User, IReadOnlyList<string> Group
 {
     private const string CommonName = "2.5.4.3";
     private const string Organization = "2.5.4.10";
+    private const string UserUid = "1.3.6.1.4.1.57683.2";
+
+    /// <summary>The values of Kubernetes' attribute for a user's UID. A valid subject has at most one, which is not empty.</summary>
+    public IReadOnlyList<string> Uids { get; init; } = [];
 
     /// <summary>Null if it has several common names, or cannot be read.</summary>
     public static CertificateSubject? Of(X509Certificate2 certificate)
@@ -19,7 +23,10 @@ public sealed record CertificateSubject(string User, IReadOnlyList<string> Group
             _ = (certificate.NotBefore, certificate.NotAfter); // they are parsed on first use
             var parts = certificate.SubjectName.EnumerateRelativeDistinguishedNames(reversed: false).SelectMany(Attributes)
                 .ToLookup(p => p.GetSingleElementType().Value, p => p.GetSingleElementValue() ?? "", StringComparer.Ordinal);
-            return parts[CommonName].Count() > 1 ? null : new(parts[CommonName].FirstOrDefault(""), [.. parts[Organization]]);
+            return parts[CommonName].Count() > 1 ? null : new(parts[CommonName].FirstOrDefault(""), [.. parts[Organization]])
+            {
+                Uids = [.. parts[UserUid]],
+            };
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException or AsnContentException)
         {

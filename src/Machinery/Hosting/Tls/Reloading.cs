@@ -61,11 +61,14 @@ public abstract class ReloadingFile<T>
 
     private string Stamp() => string.Join('|', _paths.Select(StampOf));
 
-    /// <summary>Opens the file, because the time and length of a path are those of the symbolic link, if it is one.</summary>
+    /// <summary>Opens the file, because the time and length of a path are those of the symbolic link, if it is one. A folder
+    /// changes with each of its files.</summary>
     private static string StampOf(string path)
     {
         try
         {
+            if (Directory.Exists(path))
+                return string.Join('|', Directory.GetFiles(path).Order(StringComparer.Ordinal).Select(name => $"{name} {StampOf(name)}"));
             using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
             return $"{File.GetLastWriteTimeUtc(file).Ticks}/{RandomAccess.GetLength(file)}";
         }

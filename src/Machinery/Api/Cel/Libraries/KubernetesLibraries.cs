@@ -1,6 +1,6 @@
 namespace MiniKube.Machinery.Api.Cel.Libraries;
 
-/// <summary>What Kubernetes 1.36 offers to expressions. A new library is a line here.</summary>
+/// <summary>What Kubernetes offers to expressions. A new library is a line here.</summary>
 internal static class KubernetesLibraries
 {
     public static IEnumerable<CelOverload> Functions =>

@@ -111,8 +111,7 @@ public sealed partial record PodSecurityContext : ApiRecord
     [JsonPropertyName("supplementalGroupsPolicy"), Field(12, Zero = Zero.Kept)]
     public string? SupplementalGroupsPolicy { get; init; }
 
-    [Doc("How volumes get their SELinux label.")]
-    [Enum("MountOption", "Recursive")]
+    [Doc("How volumes get their SELinux label: MountOption or Recursive.")]
     [JsonPropertyName("seLinuxChangePolicy"), Field(13, Zero = Zero.Kept)]
     public string? SeLinuxChangePolicy { get; init; }
 }
