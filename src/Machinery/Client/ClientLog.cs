@@ -16,6 +16,9 @@ internal static partial class ClientLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "{kind}: list or watch failed, retrying in {delay}: {reason}")]
     public static partial void ReflectorFailed(ILogger log, string kind, TimeSpan delay, string reason);
 
+    [LoggerMessage(Level = LogLevel.Information, Message = "{kind}: counts as having no objects until the API server has it: {reason}")]
+    public static partial void KindIsMissing(ILogger log, string kind, string reason);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "{kind}: resource version {version} is no longer available, listing again")]
     public static partial void Expired(ILogger log, string kind, string version);
 

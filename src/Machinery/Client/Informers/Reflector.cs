@@ -121,7 +121,7 @@ public sealed class Reflector<T>
                 // Objects that were listed stay known, because another API server may still serve them.
                 if (!_hasReplaced)
                 {
-                    ClientLog.ReflectorFailed(_log, Kind, PauseWhileMissing, e.Message);
+                    ClientLog.KindIsMissing(_log, Kind, e.Message);
                     _sink.Replace([], [], "0");
                     _hasReplaced = true;
                 }

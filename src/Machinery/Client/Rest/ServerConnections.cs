@@ -83,11 +83,12 @@ internal static class ServerConnections
         }
     }
 
-    /// <summary>The platform ignores a user and a password in the address.</summary>
+    /// <summary>The platform ignores a user and a password in the address, and quotes them in errors.</summary>
     private static WebProxy ProxyAt(string url)
     {
-        var proxy = new WebProxy(url);
-        if (proxy.Address!.UserInfo.Split(':', 2) is [{ Length: > 0 } user, .. var password])
+        var address = new WebProxy(url).Address!;
+        var proxy = new WebProxy($"{address.Scheme}://{address.Authority}");
+        if (address.UserInfo.Split(':', 2) is [{ Length: > 0 } user, .. var password])
             proxy.Credentials = new NetworkCredential(Uri.UnescapeDataString(user), Uri.UnescapeDataString(string.Concat(password)));
         return proxy;
     }

@@ -96,6 +96,24 @@ public sealed class CredentialTests
         Assert.Equal(HttpStatusCode.OK, (await GetAsync(client)).Status);
     }
 
+    [Fact]
+    public async Task The_password_of_a_proxy_is_not_in_an_error()
+    {
+        await using var proxy = await FakeApi.StartAsync();
+        proxy.Handler = (http, _) =>
+        {
+            http.Response.StatusCode = 407;
+            return Task.CompletedTask;
+        };
+        await using var client = KubeClient.FromConfig(
+            new ClientConfig { Server = new Uri("https://127.0.0.1:1"), ProxyUrl = $"http://ann:secret@127.0.0.1:{proxy.Port}" });
+
+        var error = await Assert.ThrowsAnyAsync<Exception>(() => GetAsync(client));
+
+        Assert.Contains($"http://127.0.0.1:{proxy.Port}", $"{error}", StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", $"{error}", StringComparison.Ordinal);
+    }
+
     private CredentialSource Source(Func<int, ClientCredential> credential) =>
         new(_ => Task.FromResult(credential(Interlocked.Increment(ref _fetched))), _time);
 
