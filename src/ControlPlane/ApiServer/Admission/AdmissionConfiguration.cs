@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -23,6 +24,9 @@ public sealed record AdmissionConfiguration(
 
     internal IReadOnlyList<EventLimit> EventLimits { get; init; } = [];
 
+    /// <summary>The <c>staticManifestsDir</c> of each plugin that has one.</summary>
+    internal ImmutableDictionary<string, string> ManifestFolders { get; init; } = [];
+
     /// <param name="path">Empty for the defaults.</param>
     /// <exception cref="ConfigurationException">The file cannot be read, or contains a setting that would have no effect.</exception>
     public static AdmissionConfiguration Load(string path, TimeProvider time) => path.Length == 0 ? Default
@@ -34,8 +38,8 @@ public sealed record AdmissionConfiguration(
             return file.Plugins.Aggregate(Default, (all, plugin) => plugin.Name switch
             {
                 PodSecurityPlugin.PluginName => all with { PodSecurity = PodSecurityOf(plugin, folder) },
-                MutatingWebhooks.PluginName => all with { Mutating = CredentialsOf(plugin, folder, time) },
-                ValidatingWebhooks.PluginName => all with { Validating = CredentialsOf(plugin, folder, time) },
+                MutatingWebhooks.PluginName or ValidatingWebhooks.PluginName => all.WithWebhooks(plugin, folder, time),
+                MutatingPolicies.PluginName or ValidatingPolicies.PluginName => all.WithPolicies(plugin, folder),
                 ResourceQuotaPlugin.PluginName => all with { LimitedResources = LimitedResourcesOf(plugin, folder) },
                 EventRateLimit.PluginName =>
                     all with { EventLimits = plugin.Read(folder, AdmissionJson.Default.EventRateSettings)?.Validated() ?? [] },
@@ -54,13 +58,33 @@ public sealed record AdmissionConfiguration(
         return settings;
     }
 
-    private static WebhookCredentials CredentialsOf(Plugin plugin, string folder, TimeProvider time)
+    private AdmissionConfiguration WithWebhooks(Plugin plugin, string folder, TimeProvider time)
     {
         if (plugin.Read(folder, AdmissionJson.Default.WebhookSettings) is not { } settings)
-            return WebhookCredentials.None;
+            return this;
         settings.Expect("WebhookAdmissionConfiguration", Version);
+        AdmissionConfiguration all = WithManifests(plugin, settings.StaticManifestsDir);
+        if (settings.KubeConfigFile.Length == 0)
+            return all;
         Require(Path.IsPathRooted(settings.KubeConfigFile), "kubeConfigFile", "must be an absolute file path");
-        return WebhookKubeconfig.LoadCredentials(settings.KubeConfigFile, time);
+        WebhookCredentials credentials = WebhookKubeconfig.LoadCredentials(settings.KubeConfigFile, time);
+        return plugin.Name == MutatingWebhooks.PluginName ? all with { Mutating = credentials } : all with { Validating = credentials };
+    }
+
+    private AdmissionConfiguration WithPolicies(Plugin plugin, string folder)
+    {
+        if (plugin.Read(folder, AdmissionJson.Default.PolicySettings) is not { } settings)
+            return this;
+        settings.Expect($"{plugin.Name}Configuration", Version);
+        return WithManifests(plugin, settings.StaticManifestsDir);
+    }
+
+    private AdmissionConfiguration WithManifests(Plugin plugin, string manifestFolder)
+    {
+        if (manifestFolder.Length == 0)
+            return this;
+        Require(Path.IsPathRooted(manifestFolder), "staticManifestsDir", "must be an absolute file path");
+        return this with { ManifestFolders = ManifestFolders.Add(plugin.Name, manifestFolder) };
     }
 
     private static LimitedResource[] LimitedResourcesOf(Plugin plugin, string folder)
@@ -94,7 +118,9 @@ public sealed record AdmissionConfiguration(
         public LimitedResource[] LimitedResources { get => field ?? []; init; }
     }
 
-    internal sealed record WebhookSettings(string KubeConfigFile = "") : ConfigurationDocument;
+    internal sealed record WebhookSettings(string KubeConfigFile = "", string StaticManifestsDir = "") : ConfigurationDocument;
+
+    internal sealed record PolicySettings(string StaticManifestsDir = "") : ConfigurationDocument;
 
     /// <summary>The settings of one plugin, inline or in a separate file.</summary>
     internal sealed record Plugin(string Name = "", string Path = "", JsonNode? Configuration = null)
@@ -111,6 +137,7 @@ public sealed record AdmissionConfiguration(
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
 [JsonSerializable(typeof(AdmissionConfiguration.Document))]
 [JsonSerializable(typeof(AdmissionConfiguration.WebhookSettings))]
+[JsonSerializable(typeof(AdmissionConfiguration.PolicySettings))]
 [JsonSerializable(typeof(AdmissionConfiguration.QuotaSettings))]
 [JsonSerializable(typeof(EventRateSettings))]
 [JsonSerializable(typeof(PodSecurityConfiguration))]

@@ -14,7 +14,7 @@ public sealed record AdmissionOptions
 
     [Flag("admission-control-config-file",
         "File with the admission control configuration: the settings of PodSecurity, EventRateLimit and ResourceQuota, "
-        + "and credentials for webhooks.")]
+        + "credentials for webhooks, and folders with policies and webhooks.")]
     public string ConfigFile { get; init; } = "";
 
     [Flag("default-not-ready-toleration-seconds",

@@ -19,6 +19,8 @@ public sealed class MutatingPolicies(IObjectReader objects, IAuthorizer authoriz
         ("mutatingadmissionpolicies", p => p.As<MutatingAdmissionPolicy>().Spec),
         ("mutatingadmissionpolicybindings", b => b.As<MutatingAdmissionPolicyBinding>().Spec));
 
+    internal Func<StaticManifests> Manifests { get => _policies.Manifests; init => _policies.Manifests = value; }
+
     public string Name => PluginName;
 
     public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create or AdmissionOperation.Update;

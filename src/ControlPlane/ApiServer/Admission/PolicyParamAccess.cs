@@ -74,11 +74,11 @@ public sealed class PolicyParamAccess(IObjectReader objects, IAuthorizer authori
         return (await authorizer.AuthorizeAsync(question, cancellationToken)).IsAllowed;
     }
 
-    private static IPolicySpec? SpecOf(ApiObject? policy) => policy?.Kind == nameof(MutatingAdmissionPolicy)
+    internal static IPolicySpec? SpecOf(ApiObject? policy) => policy?.Kind == nameof(MutatingAdmissionPolicy)
         ? policy.As<MutatingAdmissionPolicy>().Spec
         : policy?.As<ValidatingAdmissionPolicy>().Spec;
 
-    private static IPolicyBindingSpec? BindingOf(ApiObject? binding) => binding?.Kind == nameof(MutatingAdmissionPolicyBinding)
+    internal static IPolicyBindingSpec? BindingOf(ApiObject? binding) => binding?.Kind == nameof(MutatingAdmissionPolicyBinding)
         ? binding.As<MutatingAdmissionPolicyBinding>().Spec
         : binding?.As<ValidatingAdmissionPolicyBinding>().Spec;
 }

@@ -19,6 +19,8 @@ public sealed class ValidatingPolicies(IObjectReader objects, IAuthorizer author
         ("validatingadmissionpolicies", p => p.As<ValidatingAdmissionPolicy>().Spec),
         ("validatingadmissionpolicybindings", b => b.As<ValidatingAdmissionPolicyBinding>().Spec));
 
+    internal Func<StaticManifests> Manifests { get => _policies.Manifests; init => _policies.Manifests = value; }
+
     public string Name => PluginName;
 
     public bool Handles(AdmissionOperation operation) => true;

@@ -22,6 +22,8 @@ public sealed class ValidatingWebhooks(
     /// <summary>Whether no webhook is called for a request. Null if none is hidden.</summary>
     internal Func<AdmissionAttributes, RequestNamespace, bool>? IsHidden { get; set; }
 
+    internal Func<StaticManifests> Manifests { get => _configurations.Manifests; init => _configurations.Manifests = value; }
+
     public string Name => PluginName;
 
     public bool Handles(AdmissionOperation operation) => true;

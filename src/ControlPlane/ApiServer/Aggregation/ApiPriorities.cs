@@ -33,8 +33,8 @@ internal static class ApiPriorities
         ["coordination.k8s.io"] = 16_500,
         ["node.k8s.io"] = 16_300,
         ["discovery.k8s.io"] = 16_200,
+        ["resource.k8s.io"] = 16_200,
         ["flowcontrol.apiserver.k8s.io"] = 16_100,
-        ["resource.k8s.io"] = 15_900,
         ["storagemigration.k8s.io"] = 15_800,
     };
 

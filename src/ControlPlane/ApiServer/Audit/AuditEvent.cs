@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Identity;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Records;
@@ -36,6 +37,9 @@ internal static class AuditEvent
             ("verb", request.Attributes.Verb),
             ("user", User(request.Attributes.User)),
             ("impersonatedUser", request.ImpersonatedUser is { } other ? User(other) : null),
+            ("authenticationMetadata", http.Features.Get<ImpersonationMode>()?.Constraint is { } verb
+                ? new JsonObject { ["impersonationConstraint"] = verb }
+                : null),
             ("sourceIPs", new JsonArray([.. SourceAddresses(http).Select(a => (JsonNode)a)])),
             ("userAgent", UserAgent(http.Request.Headers.UserAgent.ToString())),
             ("objectRef", request.Attributes.IsResourceRequest ? Reference(request) : null),

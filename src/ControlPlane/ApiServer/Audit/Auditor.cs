@@ -107,11 +107,6 @@ public sealed class Auditor : IDisposable
             "--audit-webhook-batch-max-wait and --audit-webhook-initial-backoff", "must be between 0s and 1h");
     }
 
-    private static AuthorizationAttributes Attributes(HttpRequest request, UserInfo user) =>
-        RequestInfo.TryParse(request.Path.Value ?? "", out RequestInfo info)
-            ? RequestAttributes.OfResource(request, info, user, RequestVerbs.Find(request, info) ?? request.Method.ToLowerInvariant())
-            : RequestAttributes.OfPath(request, user);
-
     private void Add(string plugin, IAuditSink sink, string mode, BatchSettings batches)
     {
         var losses = new AuditLosses(plugin, _instruments);
@@ -123,7 +118,7 @@ public sealed class Auditor : IDisposable
     private AuditedRequest? Select(HttpContext http, RequestTrace trace, UserInfo user)
     {
         trace.IsAudited = true;
-        AuthorizationAttributes attributes = Attributes(http.Request, user);
+        AuthorizationAttributes attributes = RequestAttributes.Of(http.Request, user);
         if (_policy.Decide(attributes) is not { Level: > AuditLevel.None } decision) return null;
         TimeProvider time = _instruments.Time;
         var request = new AuditedRequest(attributes, decision)

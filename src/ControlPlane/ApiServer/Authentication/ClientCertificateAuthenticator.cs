@@ -20,6 +20,9 @@ public sealed class ClientCertificateAuthenticator(Func<X509Certificate2Collecti
     // A certificate object lives as long as its connection; building a chain for each request would cost more than the request itself.
     private readonly ConditionalWeakTable<X509Certificate2, Verdict> _verdicts = [];
 
+    /// <summary>Whether a user's UID is taken from the certificate.</summary>
+    public bool ReadsUid { get; init; } = true;
+
     public async ValueTask<AuthenticationResult> AuthenticateAsync(HttpContext http, CancellationToken cancellationToken)
     {
         if (!http.Request.IsHttps) return AuthenticationResult.None;
@@ -44,19 +47,21 @@ public sealed class ClientCertificateAuthenticator(Func<X509Certificate2Collecti
         return verdict.User is { } user ? AuthenticationResult.Success(user) : AuthenticationResult.Failure(Unverified);
     }
 
-    private static Verdict Verify(X509Certificate2 certificate, X509Certificate2Collection authorities, DateTimeOffset now)
+    private Verdict Verify(X509Certificate2 certificate, X509Certificate2Collection authorities, DateTimeOffset now)
     {
         var isDirect = TlsTrust.IsIssuedBy(certificate, authorities, CertificateUsage.Client, sent: [], now);
         var isIssued = isDirect || TlsTrust.IsIssuedBy(certificate, authorities, CertificateUsage.Client, now: now);
         return new(authorities, now, isIssued ? UserOf(certificate) : null, isDirect ? [.. authorities] : null);
     }
 
-    private static UserInfo? UserOf(X509Certificate2 certificate)
+    private UserInfo? UserOf(X509Certificate2 certificate)
     {
         if (CertificateSubject.Of(certificate) is not { User.Length: > 0 } subject) return null;
+        if (ReadsUid && subject.Uids is not ([] or [{ Length: > 0 }])) return null;
+        var uid = ReadsUid && subject.Uids is [var only] ? only : "";
         var id = $"X509SHA256={certificate.GetCertHashString(HashAlgorithmName.SHA256).ToLowerInvariant()}";
         var extra = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal) { [UserInfo.CredentialId] = [id] };
-        return new UserInfo { Name = subject.User, Groups = subject.Groups, Extra = extra };
+        return new UserInfo { Name = subject.User, Uid = uid, Groups = subject.Groups, Extra = extra };
     }
 
     /// <param name="Issuers">The authorities, if one of them has issued the certificate without intermediates.</param>

@@ -20,11 +20,8 @@ internal static class AccessReviews
     {
         var errors = new FieldErrors();
         FieldPath at = Spec.Child("resourceAttributes");
-        if (resource is not null && path is not null)
-            errors.Invalid(Spec.Child("nonResourceAttributes"), InternalValue.Of(path),
-                "cannot be specified in combination with resourceAttributes");
-        if (resource is null && path is null)
-            errors.Invalid(Spec, null, "exactly one of nonResourceAttributes or resourceAttributes must be specified");
+        if (resource is null == path is null)
+            errors.Invalid(Spec, InternalValue.Of(path), "exactly one of nonResourceAttributes or resourceAttributes must be specified");
         if (subject is { User: null or "", Groups: null or [] })
             errors.Invalid(Spec.Child("user"), "", "at least one of user or group must be specified");
         if (resource?.FieldSelector is { } fields)

@@ -8,6 +8,12 @@ namespace MiniKube.ControlPlane.ApiServer.Authorization;
 /// <summary>What authorizers and the audit policy are told about a request.</summary>
 internal static class RequestAttributes
 {
+    /// <summary>For the stages before routing, which do not know yet whether the request is for a resource.</summary>
+    public static AuthorizationAttributes Of(HttpRequest request, UserInfo user) =>
+        RequestInfo.TryParse(request.Path.Value ?? "", out RequestInfo info)
+            ? OfResource(request, info, user, RequestVerbs.Find(request, info) ?? request.Method.ToLowerInvariant())
+            : OfPath(request, user);
+
     public static AuthorizationAttributes OfResource(HttpRequest request, RequestInfo info, UserInfo user, string verb)
     {
         bool collection = verb is "list" or "watch" or "deletecollection";

@@ -53,23 +53,37 @@ public static class AdmissionServices
         (CertificateSubjectRestriction.PluginName, _ => new CertificateSubjectRestriction()),
         (DefaultIngressClass.PluginName, _ => new DefaultIngressClass()),
         (ServiceExternalIPs.PluginName, s => new ServiceExternalIPs(s.GetRequiredService<IAuthorizer>())),
+        (NodeDeclaredFeatureValidator.PluginName, _ => new NodeDeclaredFeatureValidator()),
         (PodResizeValidator.PluginName, _ => new PodResizeValidator()),
         (MutatingPolicies.PluginName, s => new MutatingPolicies(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<IAuthorizer>(),
-            s.GetRequiredService<ServedResources>())),
+            s.GetRequiredService<ServedResources>())
+        {
+            Manifests = ManifestServices.Of(s, MutatingPolicies.PluginName, "mutatingadmissionpolicies", "mutatingadmissionpolicybindings"),
+        }),
         (MutatingWebhooks.PluginName, s => new MutatingWebhooks(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<IAuthorizer>(),
             () => s.GetRequiredService<ServedResources>().Current, Clients(s, settings => settings.Mutating),
-            s.GetRequiredService<TimeProvider>(), s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
+            s.GetRequiredService<TimeProvider>(), s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))
+        {
+            Manifests = ManifestServices.Of(s, MutatingWebhooks.PluginName, "mutatingwebhookconfigurations"),
+        }),
         (ProtectedFields.PluginName, s => new ProtectedFields(
             s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"), s.GetRequiredService<TimeProvider>())),
         (ValidatingPolicies.PluginName, s => new ValidatingPolicies(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<IAuthorizer>(),
-            s.GetRequiredService<ServedResources>())),
+            s.GetRequiredService<ServedResources>())
+        {
+            Manifests = ManifestServices.Of(
+                s, ValidatingPolicies.PluginName, "validatingadmissionpolicies", "validatingadmissionpolicybindings"),
+        }),
         (ValidatingWebhooks.PluginName, s => new ValidatingWebhooks(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<IAuthorizer>(),
             () => s.GetRequiredService<ServedResources>().Current, Clients(s, settings => settings.Validating),
-            s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
+            s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))
+        {
+            Manifests = ManifestServices.Of(s, ValidatingWebhooks.PluginName, "validatingwebhookconfigurations"),
+        }),
         (ResourceQuotaPlugin.PluginName, s => new ResourceQuotaPlugin(s.GetRequiredService<IObjectReader>())
         {
             LimitedResources = s.GetRequiredService<AdmissionConfiguration>().LimitedResources,
@@ -87,8 +101,7 @@ public static class AdmissionServices
     private static readonly string[] MissingPlugins =
     [
         "AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "ExtendedResourceToleration", "ImagePolicyWebhook",
-        "LimitPodHardAntiAffinityTopology", "NamespaceAutoProvision", "NamespaceExists", "NodeDeclaredFeatureValidator", "PodNodeSelector",
-        "PodTolerationRestriction",
+        "LimitPodHardAntiAffinityTopology", "NamespaceAutoProvision", "NamespaceExists", "PodNodeSelector", "PodTolerationRestriction",
     ];
 
     /// <summary>Registers every enabled plugin as <see cref="IMutatingAdmission"/>, <see cref="IValidatingAdmission"/> or both.</summary>

@@ -141,7 +141,7 @@ public static class RequestParts
             Create = new CreateVerb(s.Registry, admission),
             Update = new UpdateVerb(s.Registry, creating),
             Patch = new PatchVerb(s.Registry, creating, s.Fields),
-            Delete = new DeleteVerb(s.Registry, admission),
+            Delete = new DeleteVerb(s.Registry, admission, authorizer),
             DeleteCollection = new DeleteCollectionVerb(list, s.Registry, admission),
             Scale = new ScaleSubresource(get, s.Registry, admission),
             Handled = new HandledSubresource(admission),

@@ -10,6 +10,7 @@ using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
@@ -44,7 +45,10 @@ public static class SecurityServices
         services.AddSingleton<RbacAuthorizer>();
         services.AddSingleton<NodeAuthorizer>();
         services.AddSingleton<IAuthorizer>(s => Authorizers(s, authorization));
-        services.AddSingleton<Impersonation>();
+        services.AddSingleton(s => new Impersonation(s.GetRequiredService<IAuthorizer>())
+        {
+            HasConstraints = Features(s).IsEnabled(Gates.ConstrainedImpersonation),
+        });
         services.AddSingleton<IStartupTask, SystemNamespaces>();
         services.AddSingleton<IStartupTask, RbacBootstrap>();
         services.AddSingleton<IStartupTask, SystemPriorityClasses>();
@@ -53,6 +57,8 @@ public static class SecurityServices
         services.AddSingleton<IStartupTask, LegacyTokenTracking>();
         return services;
     }
+
+    private static FeatureSet Features(IServiceProvider services) => services.GetService<FeatureSet>() ?? FeatureSet.Default;
 
     private static IAuthenticator Authenticators(IServiceProvider services, AuthenticationOptions options)
     {
@@ -68,7 +74,8 @@ public static class SecurityServices
         if (options.ClientCaFile.Length > 0)
         {
             var trust = new ReloadingTrust(options.ClientCaFile, time);
-            chain.Add(new ClientCertificateAuthenticator(() => trust.Current, time));
+            var readsUid = Features(services).IsEnabled(Gates.AllowParsingUserUIDFromCertAuth);
+            chain.Add(new ClientCertificateAuthenticator(() => trust.Current, time) { ReadsUid = readsUid });
         }
 
         chain.Add(new BearerTokenAuthenticator(services.GetRequiredService<ITokenAuthenticator>(), options.Audiences));

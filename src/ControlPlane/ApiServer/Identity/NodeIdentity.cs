@@ -8,7 +8,7 @@ internal static class NodeIdentity
     /// <summary>The service account of the local provisioner. Every node can get a token of it.</summary>
     public const string LocalProvisioner = "system:serviceaccount:kube-system:mk-local-provisioner";
 
-    private const string Prefix = "system:node:";
+    public const string Prefix = "system:node:";
 
     public static bool IsNode(UserInfo user) => user.InGroup(Group) && user.Name.StartsWith(Prefix, StringComparison.Ordinal);
 

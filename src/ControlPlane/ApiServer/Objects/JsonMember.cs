@@ -9,6 +9,8 @@ internal static class JsonMember
     /// <returns>The member's value as it stands in the text; empty if there is no such member.</returns>
     public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> json, ReadOnlySpan<byte> name)
     {
+        if (json.IsEmpty)
+            return default;
         var reader = new Utf8JsonReader(json, ApiJson.Reading);
         reader.Read();
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)

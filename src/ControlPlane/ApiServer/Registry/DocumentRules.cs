@@ -191,16 +191,9 @@ public static class DocumentRules
         IReadOnlyList<FieldError> ofSchema =
             needsSchema ? ExpensiveSchemas.Validate(obj.Document, old.Document, c.Resource.Schema, c.Cancellation) : [];
         if (c.Subresource.Length == 0)
-        {
-            FieldError[] ofUpdate = [.. Join(c, ofSchema, strategy.ValidateUpdate(c, obj, old))];
-            if (ofUpdate.Length > 0 && strategy.ValidatesUpdateAsNew)
-                errors.AddRange(Join(c, ofSchema, strategy.Validate(c, obj)));
-            errors.AddRange(ofUpdate);
-        }
+            errors.AddRange(Join(c, ofSchema, strategy.ValidateUpdate(c, obj, old)));
         else
-        {
             errors.AddRange(Join(c, ofSchema, strategy.ValidateSubresourceUpdate(c, c.Subresource, obj, old)));
-        }
         return errors;
     }
 

@@ -34,9 +34,6 @@ public class ResourceStrategy
     /// <summary>metadata.generation starts at 1 and rises with each change outside metadata and status.</summary>
     public virtual bool TracksGeneration => false;
 
-    /// <summary>Kubernetes validates an update of some kinds as a new object first, so that the causes of its answer repeat.</summary>
-    public virtual bool ValidatesUpdateAsNew => false;
-
     /// <summary>False if updates leave the spec as it is: then nobody owns its fields.</summary>
     public virtual bool SpecHasOwners => true;
 
@@ -69,6 +66,9 @@ public class ResourceStrategy
 
     /// <summary>The strategy of a server with these features, for what cannot depend on a request, such as defaults.</summary>
     public virtual ResourceStrategy With(FeatureSet features) => this;
+
+    /// <summary>Whether stored JSON may be older than a default. Only then is it parsed, and given the defaults, when it is read.</summary>
+    public virtual bool MayLackDefaults(ReadOnlySpan<byte> json) => false;
 
     /// <summary>Whether a controller compares the object with its owner, so that it must keep what the owner is stored with.</summary>
     public virtual bool MustMatchOwner(ApiObject obj) => false;

@@ -19,7 +19,7 @@ public static class ForeignValues
         bool isProtobuf = ProtobufBody.HasPrefix(value.Span);
         string? beta = BetaVersion(resource);
         if (!isProtobuf && (beta is null || JsonMember.Text(value.Span, "apiVersion"u8) != beta))
-            return WithPullPolicies(resource, value);
+            return WithNewDefaults(resource, value);
         JsonObject obj = isProtobuf ? FromProtobuf(resource, value.Span) : ObjectJson.Parse(value.Span, ObjectJson.Caches);
         if ((string?)obj["apiVersion"] == beta)
         {
@@ -36,10 +36,11 @@ public static class ForeignValues
         return own.Json;
     }
 
-    /// <summary>A stored image volume may lack its default pull policy. An update would add it, and be refused as a change.</summary>
-    private static ReadOnlyMemory<byte> WithPullPolicies(ResourceDescriptor resource, ReadOnlyMemory<byte> value)
+    /// <summary>As in Kubernetes, an object is read with the defaults that are newer than it. Otherwise an update would add them, and
+    /// count as a change.</summary>
+    private static ReadOnlyMemory<byte> WithNewDefaults(ResourceDescriptor resource, ReadOnlyMemory<byte> value)
     {
-        if (resource.IsCustom || resource.Group is not ("" or "apps" or "batch") || value.Span.IndexOf("\"image\":{\""u8) < 0)
+        if (!resource.Strategy.MayLackDefaults(value.Span) && !MayLackPullPolicy(resource, value.Span))
             return value;
         var obj = new ApiObject(ObjectJson.Parse(value.Span, ObjectJson.Caches));
         int changes = obj.Changes;
@@ -49,6 +50,9 @@ public static class ForeignValues
         obj.Normalize(resource.Schema);
         return obj.Json;
     }
+
+    private static bool MayLackPullPolicy(ResourceDescriptor resource, ReadOnlySpan<byte> value) =>
+        !resource.IsCustom && resource.Group is "" or "apps" or "batch" && value.IndexOf("\"image\":{\""u8) >= 0;
 
     /// <summary>The version in which Kubernetes 1.34 stores kinds of the group. Only definitions have another shape in it.</summary>
     private static string? BetaVersion(ResourceDescriptor resource) => resource.IsCustom ? null : resource.Group switch

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Http;
@@ -20,6 +21,21 @@ public class AuthenticatorTests
         var user = authenticator.Authenticate(certificate).User!;
         Assert.Equal("bob", user.Name);
         Assert.Equal(["dev", "ops"], user.Groups.Order());
+    }
+
+    [Theory]
+    [InlineData("CN=bob, OID.1.3.6.1.4.1.57683.2=42", "42")]
+    [InlineData("CN=bob", "")]
+    [InlineData("CN=bob, OID.1.3.6.1.4.1.57683.2=1, OID.1.3.6.1.4.1.57683.2=2", null)]
+    public void A_certificate_can_name_one_uid(string subject, string? uid)
+    {
+        using var key = ECDsa.Create();
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
+        using var certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddHours(-1), DateTimeOffset.UtcNow.AddHours(1));
+
+        var result = new ClientCertificateAuthenticator(() => [certificate], TimeProvider.System).Authenticate(certificate);
+
+        Assert.Equal(uid, result.User?.Uid);
     }
 
     [Fact]
@@ -146,7 +162,7 @@ public class AuthenticatorTests
         Assert.Equal(["dev", "ops", "system:authenticated"], user.Groups);
         Assert.Equal(["view"], user.Extra["scopes"]);
 
-        var none = new Impersonation(new FixedAuthorizer(AuthorizationDecision.NoOpinion()));
+        var none = new Impersonation(new FixedAuthorizer(AuthorizationDecision.NoOpinion())) { HasConstraints = false };
         var error = await Assert.ThrowsAsync<StatusException>(async () => await none.ResolveAsync(http, Requests.User("bob"), default));
         Assert.Equal(
             "users \"jane\" is forbidden: User \"bob\" cannot impersonate resource \"users\" in API group \"\" at the cluster scope",

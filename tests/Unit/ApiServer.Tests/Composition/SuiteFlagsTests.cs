@@ -22,7 +22,7 @@ public sealed class SuiteFlagsTests : IDisposable
     [InlineData("--runtime-config=api/all=true,api/alpha=false,api/legacy=true,resource.k8s.io/v1,resource.k8s.io/v1beta1=false")]
     [InlineData("--emulated-version=1.36")]
     [InlineData("--profiling=false")]
-    [InlineData("--feature-gates=NodeDeclaredFeatures=false,NodeSwap=true")]
+    [InlineData("--feature-gates=ComponentFlagz=false,NodeSwap=true")]
     public void The_state_that_the_server_has_is_accepted(string flag) => Assert.Null(Record.Exception(Bind(flag).Validate));
 
     [Theory]
@@ -57,9 +57,9 @@ public sealed class SuiteFlagsTests : IDisposable
         string.Join(' ', ResourceTable.All.Where(ApiEnablement.Parse(config.Split(',')).IsEnabled).Select(r => r.Resource)));
 
     [Theory]
-    [InlineData("NodeDeclaredFeatures=true", true)]
+    [InlineData("ComponentFlagz=true", true)]
     [InlineData("SELinuxChangePolicy=true", true)]
-    [InlineData("NodeDeclaredFeatures=false", false)]
+    [InlineData("ComponentFlagz=false", false)]
     [InlineData("WatchList=true", false)]
     public void Enabling_a_feature_that_is_lacking_gets_a_warning(string gate, bool warns) => Assert.Equal(
         warns ? $"--feature-gates: {gate} has no effect, because MiniKube lacks this feature or a part of it" : null,

@@ -70,7 +70,7 @@ public sealed class UpdateRulesTests
     [InlineData("jobs", "{status: {" + Day1 + "}}", "{status: {" + Day2 + "}}", "status.startTime")]
     [InlineData("jobs", "{status: {conditions: [{type: Suspended, status: 'True'}], " + Day1 + "}}", "{status: {" + Day2 + "}}", "")]
     [InlineData("jobs", Suspended, "{spec: {template: {metadata: {labels: {batch.kubernetes.io/controller-uid: x}}}}}",
-        "spec.template.metadata.labels spec.template.metadata.labels")]
+        "spec.template.metadata.labels")]
     [InlineData("jobs", Suspended, "{spec: {template: {spec: {affinity: {podAffinity: {" + Required + ": [{topologyKey: a}]}}}}}}",
         "spec.template")]
     [InlineData("jobs", Suspended, "{spec: {template: {spec: {affinity: {nodeAffinity: {}}}}}}", "")]

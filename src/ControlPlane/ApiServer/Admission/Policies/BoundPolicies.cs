@@ -43,17 +43,30 @@ internal sealed class BoundPolicies(
     private readonly ConditionalWeakTable<StoredObject, CompiledPolicy> _compiled = new();
     private readonly PolicyParams _params = new(objects, served);
 
+    public Func<StaticManifests> Manifests { get; set; } = () => StaticManifests.None;
+
+    /// <summary>Those from files come first.</summary>
     public async ValueTask<IReadOnlyList<BoundPolicy>> FindAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
-        if (!a.Resource.IsCustom && IsExempt(a.Resource)) return [];
+        if (IsReview(a.Resource)) return [];
+        var manifests = Manifests();
+        var ofFiles = await FindAsync(a, manifests.Of(binding.Resource), manifests.Of(policy.Resource), cancellationToken);
+        if (IsPolicyOrBinding(a.Resource)) return ofFiles;
         var bindings = await objects.SnapshotAsync(objects.Resource(Group, binding.Resource), cancellationToken);
-        if (!bindings.Items.Range().Any()) return [];
+        if (bindings.Items.Count == 0) return ofFiles;
         var policies = await objects.SnapshotAsync(objects.Resource(Group, policy.Resource), cancellationToken);
+        return [.. ofFiles, .. await FindAsync(a, bindings.Items, policies.Items, cancellationToken)];
+    }
+
+    private async ValueTask<IReadOnlyList<BoundPolicy>> FindAsync(
+        AdmissionAttributes a, SortedObjects bindings, SortedObjects policies, CancellationToken cancellationToken)
+    {
+        if (bindings.Count == 0) return [];
         var space = await RequestNamespace.FindAsync(a, cancellationToken);
         var found = new List<BoundPolicy>();
-        foreach (var stored in bindings.Items.Range())
+        foreach (var stored in bindings.Range())
         {
-            if (binding.SpecOf(stored) is not { PolicyName: { } name } bound || policies.Find("", name) is not { } source
+            if (binding.SpecOf(stored) is not { PolicyName: { } name } bound || policies.Find(name) is not { } source
                 || policy.SpecOf(source) is not { } spec)
                 continue;
             if (RequestMatch.Match(spec.MatchConstraints, a, space.Labels, served.Current) is not { } resource
@@ -67,11 +80,13 @@ internal sealed class BoundPolicies(
         return found;
     }
 
-    /// <summary>Policies do not apply to policies and bindings, so that a mistake can be repaired, nor to questions that change nothing.
-    /// </summary>
-    private static bool IsExempt(ResourceDescriptor resource) => resource.Group == Group
-        ? resource.Resource is not ("mutatingwebhookconfigurations" or "validatingwebhookconfigurations")
-        : resource.Group is "authentication.k8s.io" or "authorization.k8s.io";
+    /// <summary>No policy applies to a question that changes nothing.</summary>
+    private static bool IsReview(ResourceDescriptor resource) =>
+        resource is { IsCustom: false, Group: "authentication.k8s.io" or "authorization.k8s.io" };
+
+    /// <summary>Stored policies do not apply to policies and bindings, so that a mistake can be repaired.</summary>
+    private static bool IsPolicyOrBinding(ResourceDescriptor resource) =>
+        resource is { IsCustom: false, Group: Group, Resource: not ("mutatingwebhookconfigurations" or "validatingwebhookconfigurations") };
 
     private async ValueTask<(IEnumerable<JsonObject?> Parameters, string? Error)> ParametersAsync(
         IPolicySpec policy, IPolicyBindingSpec binding, AdmissionAttributes a, CancellationToken cancellationToken)

@@ -20,19 +20,25 @@ internal sealed class WebhookConfigurations(
     private readonly Lazy<ResourceDescriptor> _resource = new(() => objects.Resource(Group, resource));
     private volatile Known? _known;
 
-    private sealed record Known(long LastChange, IReadOnlyList<AdmissionWebhook> Webhooks);
+    private sealed record Known(long LastChange, SortedObjects OfFiles, IReadOnlyList<AdmissionWebhook> Webhooks);
 
-    /// <summary>In the order of the configurations' names. No webhook is called for the configurations themselves, so that a mistake can be
-    /// repaired.</summary>
+    public Func<StaticManifests> Manifests { get; set; } = () => StaticManifests.None;
+
+    /// <summary>Those from files, and then the stored ones, each in the order of the configurations' names. No stored webhook is called
+    /// for the configurations themselves, so that a mistake can be repaired.</summary>
     public async ValueTask<IReadOnlyList<AdmissionWebhook>> FindAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
         var all = await objects.SnapshotAsync(_resource.Value, cancellationToken);
-        if (a.Resource is { Group: Group, IsCustom: false }) return [];
-        if (_known is { } known && known.LastChange == all.LastChange) return known.Webhooks;
-        AdmissionWebhook[] webhooks = [.. all.Items.Range().SelectMany(o => _prepared.GetValue(o, Prepare))];
-        _known = new Known(all.LastChange, webhooks);
+        var ofFiles = Manifests().Of(resource);
+        if (a.Resource is { Group: Group, IsCustom: false }) return WebhooksOf(ofFiles);
+        if (_known is { } known && known.LastChange == all.LastChange && known.OfFiles == ofFiles) return known.Webhooks;
+        AdmissionWebhook[] webhooks = [.. WebhooksOf(ofFiles), .. WebhooksOf(all.Items)];
+        _known = new Known(all.LastChange, ofFiles, webhooks);
         return webhooks;
     }
+
+    private AdmissionWebhook[] WebhooksOf(SortedObjects configurations) =>
+        [.. configurations.Range().SelectMany(o => _prepared.GetValue(o, Prepare))];
 
     private AdmissionWebhook[] Prepare(StoredObject configuration)
     {

@@ -60,13 +60,15 @@ public sealed class DiscoveryDocuments
     {
         if (_versions.FirstOrDefault(v => v.Group == group && v.Version == version) is not { } published) return null;
         if (published.Problem is { } problem) throw ApiErrors.ServiceUnavailable(problem);
-        return new JsonObject
+        var list = new JsonObject
         {
             ["kind"] = "APIResourceList",
             ["apiVersion"] = "v1",
             ["groupVersion"] = group.Length == 0 ? version : $"{group}/{version}",
             ["resources"] = new JsonArray([.. published.Resources.SelectMany(Legacies)]),
         };
+        if (group.Length == 0) list.Remove("apiVersion"); // as in Kubernetes
+        return list;
     }
 
     /// <summary>The aggregated form of <c>/api</c> (core) or <c>/apis</c> (all named groups).</summary>
@@ -154,10 +156,12 @@ public sealed class DiscoveryDocuments
 
     private static JsonObject Aggregated(ResourceType r)
     {
+        // Kubernetes leaves out the version of a built-in kind.
+        var version = BuiltInResources.ForKind(r.ApiVersion, r.Kind) == r ? "" : r.ApiVersion;
         var row = new JsonObject
         {
             ["resource"] = r.Plural,
-            ["responseKind"] = Kind(r.Kind.Length > 0 ? r.ApiVersion : "", r.Kind), // clients skip an entry that only has subresources
+            ["responseKind"] = Kind(r.Kind.Length > 0 ? version : "", r.Kind), // clients skip an entry that only has subresources
             ["scope"] = r.Namespaced ? "Namespaced" : "Cluster",
             ["singularResource"] = r.Singular,
             ["verbs"] = Strings(r.Verbs),
@@ -171,7 +175,7 @@ public sealed class DiscoveryDocuments
                         s => new JsonObject
                         {
                             ["subresource"] = s.Name,
-                            ["responseKind"] = Kind(s.ApiVersion ?? r.ApiVersion, s.Kind ?? r.Kind),
+                            ["responseKind"] = Kind(s.ApiVersion is { } own && own != r.ApiVersion ? own : version, s.Kind ?? r.Kind),
                             ["verbs"] = Strings(s.Verbs),
                         })]);
         return row;

@@ -57,6 +57,11 @@ public sealed class PathRequests(
         foreach (IPathHandler handler in handlers)
             if (await handler.TryHandleAsync(http))
                 return;
-        throw ApiErrors.PathNotFound();
+        if (!http.Request.Path.StartsWithSegments("/apis", StringComparison.Ordinal))
+            throw ApiErrors.PathNotFound();
+        // Kubernetes answers in plain text for a group or a version that it does not serve.
+        http.Response.StatusCode = StatusCodes.Status404NotFound;
+        http.Response.ContentType = "text/plain; charset=utf-8";
+        await http.Response.WriteAsync("404 page not found\n", http.RequestAborted);
     }
 }

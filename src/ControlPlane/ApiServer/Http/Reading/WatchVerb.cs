@@ -1,12 +1,14 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Cache;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
@@ -46,6 +48,8 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         using var expiry = new CancellationTokenSource(timeout, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(request.Aborted, lifetime.Draining, expiry.Token,
             socket?.Closed ?? CancellationToken.None);
+        if (!isSocket && query.SendInitialEvents == true)
+            CompressIfAccepted(request);
         var output = new WatchStream(request, format, filter, include, format.Form == ObjectForm.Full ? Protobuf : null);
         if (!isSocket)
             output.Begin();
@@ -68,6 +72,15 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
             output.WriteError(e);
             await output.FlushAsync();
         }
+    }
+
+    private static void CompressIfAccepted(ApiRequest request)
+    {
+        HttpContext http = request.Http;
+        if (!BodyWriter.AcceptsGzip(http.Request) || !request.Context.Gates.IsEnabled(Gates.WatchListCompression))
+            return;
+        BodyWriter.MarkAsGzip(http.Response);
+        http.Features.Set<IHttpResponseBodyFeature>(new GzipBodyFeature(http.Features.GetRequiredFeature<IHttpResponseBodyFeature>()));
     }
 
     private async ValueTask FreshenAsync(ApiRequest request, KindCache cache, bool isLatest)

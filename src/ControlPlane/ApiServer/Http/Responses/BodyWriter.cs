@@ -49,9 +49,14 @@ public static class BodyWriter
     /// <summary>Sets the headers of a compressed body. The stream compresses into <paramref name="packed"/>.</summary>
     public static GZipStream Compressor(HttpResponse response, Stream packed)
     {
+        MarkAsGzip(response);
+        return new GZipStream(packed, CompressionLevel.Fastest, leaveOpen: true);
+    }
+
+    public static void MarkAsGzip(HttpResponse response)
+    {
         response.Headers.ContentEncoding = "gzip";
         response.Headers.Vary = "Accept-Encoding";
-        return new GZipStream(packed, CompressionLevel.Fastest, leaveOpen: true);
     }
 
     /// <summary>Adds one <c>Warning: 299</c> header, in UTF-8. It has no characters that would control the client's terminal.</summary>

@@ -9,6 +9,7 @@ using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Formats.Yaml;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Writing;
 
@@ -21,7 +22,9 @@ public static class DeleteOptionsBody
         DeleteOptions options = request.Body.Length > 0
             ? Decode(ObjectBody.MediaType(request), request.Body)
             : FromQuery(request.Http.Request.Query, isNamed: request.Context.Name.Length > 0);
-        OptionRules.Check(options);
+        if (!request.Context.Gates.IsEnabled(Gates.AllowUnsafeMalformedObjectDeletion))
+            options = options with { IgnoreStoreReadErrorWithClusterBreakingPotential = null };
+        OptionRules.Check(options, isCollection: request.Context.Verb == "deletecollection");
         return options;
     }
 
@@ -50,6 +53,7 @@ public static class DeleteOptionsBody
         GracePeriodSeconds = ListQuery.Number(query, "gracePeriodSeconds"),
         PropagationPolicy = ListQuery.Text(query, "propagationPolicy") is { Length: > 0 } policy ? policy : null,
         OrphanDependents = query.ContainsKey("orphanDependents") ? ListQuery.Flag(query, "orphanDependents") : null,
+        IgnoreStoreReadErrorWithClusterBreakingPotential = ListQuery.Flag(query, OptionRules.IgnoreReadError) ? true : null,
         DryRun = query.ContainsKey("dryRun") ? [.. query["dryRun"].OfType<string>()] : null,
     };
 

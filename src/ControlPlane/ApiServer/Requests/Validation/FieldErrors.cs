@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Limits;
 
 namespace MiniKube.ControlPlane.ApiServer.Requests.Validation;
@@ -14,6 +15,8 @@ public sealed class FieldErrors(RequestContext? request = null) : List<FieldErro
     /// <summary>The value of <c>--allow-privileged</c>, for the rules of pod specs.</summary>
     public bool AllowPrivileged =>
         request?.Services.GetService(typeof(IValidationOptions)) is not IValidationOptions { AllowPrivileged: false };
+
+    public FeatureSet Gates => request?.Gates ?? FeatureSet.Default;
 
     /// <summary>Whether the object is refused whatever is stored. Only then may later checks be skipped.</summary>
     public bool IsRefused => Exists(e => !e.OnlyIfNew);

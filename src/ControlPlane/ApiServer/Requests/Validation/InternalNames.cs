@@ -39,7 +39,7 @@ internal static class InternalNames
             """,
         ["v1.Volume"] = """
             name hostPath emptyDir gcePersistentDisk awsElasticBlockStore gitRepo secret nfs iscsi glusterfs persistentVolumeClaim rbd
-            quobyte flexVolume cinder cephfs flocker downwardAPI fc azureFile configMap vsphereVolume azureDisk photonPersistentDisk
+            flexVolume cinder cephfs flocker downwardAPI fc azureFile configMap vsphereVolume quobyte azureDisk photonPersistentDisk
             projected
             """,
         ["v1.VolumeMount"] = "name readOnly recursiveReadOnly",

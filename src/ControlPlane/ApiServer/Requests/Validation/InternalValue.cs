@@ -56,7 +56,8 @@ public static class InternalValue
         JsonObject obj when schema.Type == SchemaType.Object && IsMeta(schema) => new JsonObject(
             InternalNames.Members(schema).Where(f => obj.ContainsKey(f.Name)).Select(f => Member(f.Name, Of(obj[f.Name], f.Node)))),
         JsonObject obj when schema.Definition == SchemaRegistry.For<PodSpec>() => OfPodSpec(obj, schema),
-        JsonObject obj when schema.Type == SchemaType.Object => new JsonObject(InternalNames.Members(schema).SelectMany(f => Of(obj, f))),
+        JsonObject obj when schema.Type == SchemaType.Object => new JsonObject(
+            InternalNames.Members(schema).Where(f => !IsTypeMeta(schema, f)).SelectMany(f => Of(obj, f))),
         JsonArray { Count: 0 } => null,
         JsonArray list when schema.Element is { } element => new JsonArray([.. list.Select(item => Of(item, element))]),
         _ => value?.DeepClone(),
@@ -84,6 +85,9 @@ public static class InternalValue
     }
 
     private static KeyValuePair<string, JsonNode?> Member(string name, JsonNode? value) => new(name, value);
+
+    private static bool IsTypeMeta(SchemaNode schema, SchemaField field) =>
+        field.Name is "apiVersion" or "kind" && schema.Find("metadata") is not null;
 
     private static bool IsMeta(SchemaNode schema) => schema.ApiName?.Contains(".meta.", StringComparison.Ordinal) == true;
 

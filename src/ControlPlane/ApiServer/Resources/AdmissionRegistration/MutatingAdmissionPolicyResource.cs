@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.AdmissionRegistration;
@@ -34,6 +35,7 @@ public sealed class MutatingAdmissionPolicyStrategy : TypedStrategy<MutatingAdmi
 
     protected override void Validate(RequestContext c, MutatingAdmissionPolicy obj, FieldErrors errors)
     {
+        StaticNames.Check(c, obj.Name, errors);
         var spec = obj.Spec ?? new MutatingAdmissionPolicySpec();
         PolicyRules.Check(spec, errors);
         MutatingAdmissionPolicyBindingStrategy.CheckOperations(spec.MatchConstraints, Spec.Child("matchConstraints"), errors);
@@ -72,6 +74,7 @@ public sealed class MutatingAdmissionPolicyBindingStrategy : TypedStrategy<Mutat
 
     protected override void Validate(RequestContext c, MutatingAdmissionPolicyBinding obj, FieldErrors errors)
     {
+        StaticNames.Check(c, obj.Name, errors);
         if (obj.Spec is not { } spec) return;
         PolicyRules.Check(spec, errors);
         CheckOperations(spec.MatchResources, Spec.Child("matchResources"), errors);

@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.AdmissionRegistration;
@@ -35,6 +36,7 @@ public sealed class ValidatingAdmissionPolicyBindingStrategy : TypedStrategy<Val
 
     protected override void Validate(RequestContext c, ValidatingAdmissionPolicyBinding obj, FieldErrors errors)
     {
+        StaticNames.Check(c, obj.Name, errors);
         if (obj.Spec is not { } spec) return;
         PolicyRules.Check(spec, errors);
         var at = Spec.Child("validationActions");

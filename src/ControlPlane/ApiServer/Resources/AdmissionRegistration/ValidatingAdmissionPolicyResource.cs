@@ -51,6 +51,7 @@ public sealed class ValidatingAdmissionPolicyStrategy : TypedStrategy<Validating
 
     protected override void Validate(RequestContext c, ValidatingAdmissionPolicy obj, FieldErrors errors)
     {
+        StaticNames.Check(c, obj.Name, errors);
         var spec = obj.Spec ?? new ValidatingAdmissionPolicySpec();
         PolicyRules.Check(spec, errors);
         if (spec is { Validations: not { Count: > 0 }, AuditAnnotations: not { Count: > 0 } })

@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.AdmissionRegistration;
@@ -21,6 +22,9 @@ public sealed class ValidatingWebhookConfigurationStrategy : TypedStrategy<Valid
 
     public override bool AllowUnconditionalUpdate => false;
 
-    protected override void Validate(RequestContext c, ValidatingWebhookConfiguration obj, FieldErrors errors) =>
+    protected override void Validate(RequestContext c, ValidatingWebhookConfiguration obj, FieldErrors errors)
+    {
+        StaticNames.Check(c, obj.Name, errors);
         WebhookRules.Check(obj.Webhooks, errors);
+    }
 }

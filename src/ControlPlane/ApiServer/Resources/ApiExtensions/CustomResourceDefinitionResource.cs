@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 
@@ -29,6 +30,9 @@ public sealed class CustomResourceDefinitionStrategy : DefaultingStrategy<Custom
     public override bool TracksGeneration => true;
 
     public override bool AllowUnconditionalUpdate => false;
+
+    public override IReadOnlyList<GatedField> GatedFields { get; } =
+        [new(Gates.CRDObservedGenerationTracking, "status.observedGeneration", "status.conditions.*.observedGeneration")];
 
     public override DeletePlan PlanDelete(RequestContext c, ApiObject obj, DeleteOptions options) => DeletePlan.Terminate;
 

@@ -39,6 +39,13 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
     public override ResourceStrategy With(FeatureSet features) =>
         features.IsEnabled(Gates.MaxUnavailableStatefulSet) ? this : new StatefulSetStrategy { HasMaxUnavailable = false };
 
+    /// <summary>A text search would also find the name in a template, or in the annotation of <c>kubectl apply</c>.</summary>
+    public override bool MayLackDefaults(ReadOnlySpan<byte> json)
+    {
+        ReadOnlySpan<byte> strategy = JsonMember.Of(JsonMember.Of(json, "spec"u8), "updateStrategy"u8);
+        return HasMaxUnavailable && strategy.IndexOf("rollingUpdate"u8) >= 0 && strategy.IndexOf("maxUnavailable"u8) < 0;
+    }
+
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)
     {
         StatefulSetSpec? spec = obj.As<StatefulSet>().Spec;
@@ -113,8 +120,6 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
             errors.Invalid(Spec.Child("podManagementPolicy"), policy, "must be 'OrderedReady' or 'Parallel'");
         WorkloadRules.Counts(spec.Replicas, spec.MinReadySeconds, revisionHistoryLimit: null, errors);
         WorkloadRules.SelectorAndTemplate(spec.Selector, AsInPods(spec), "statefulset", errors);
-        // Kubernetes reports them twice.
-        SelectorRules.Labels(spec.Template?.Metadata?.Labels, Spec.Child("template").Child("labels"), errors);
         WorkloadRules.RunsForever(spec.Template, "StatefulSet", errors);
         errors.IfSet(Spec.Child("serviceName"), spec.ServiceName, NameRules.Dns1123Label);
         errors.NonNegative(Spec.Child("ordinals").Child("start"), spec.Ordinals?.Start);
@@ -134,8 +139,8 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
             return;
         errors.SameJson(Spec.Child("selector"), now.Selector, was.Selector);
         if (!JsonEquality.Same(was with { VolumeClaimTemplates = now.VolumeClaimTemplates }, was))
-            errors.Invalid(Spec.Child("volumeClaimTemplates"), InternalValue.OfEach(now.VolumeClaimTemplates ?? []),
-                FieldErrors.Immutable);
+            errors.Invalid(Spec.Child("volumeClaimTemplates"),
+                now.VolumeClaimTemplates is { } claims ? InternalValue.OfEach(claims) : null, FieldErrors.Immutable);
         errors.Same(Spec.Child("serviceName"), now.ServiceName, was.ServiceName);
         errors.Same(Spec.Child("podManagementPolicy"), now.PodManagementPolicy, was.PodManagementPolicy);
     }

@@ -16,8 +16,6 @@ internal static class AutoscalerRules
     {
         if (min < 0)
             errors.Invalid(Spec.Child("minReplicas"), min, $"must be greater than or equal to {(mayBeZero ? 0 : 1)}");
-        if (min == 0 && !mayBeZero)
-            errors.InvalidIfNew(Spec.Child("minReplicas"), min, "must be greater than or equal to 1");
         if (max == 0)
             errors.Required(Spec.Child("maxReplicas"), "must be set and greater than 0");
         if (max < 0)

@@ -73,6 +73,8 @@ public sealed class HorizontalPodAutoscalerStrategy(bool hasGeneration = true) :
         if (spec.MinReplicas == 0 && spec.Metrics?.Any(metric => metric.Type is "Object" or "External") != true)
             errors.Forbidden(Spec.Child("metrics"),
                 "must specify at least one Object or External metric to support scaling to zero replicas");
+        if (spec.MinReplicas == 0 && !c.Gates.IsEnabled(Gates.HPAScaleToZero))
+            errors.InvalidIfNew(Spec.Child("minReplicas"), 0, "must be greater than or equal to 1");
         AutoscalerRules.CheckBehavior(spec.Behavior?.ScaleUp, Spec.Child("behavior").Child("scaleUp"), errors);
         AutoscalerRules.CheckBehavior(spec.Behavior?.ScaleDown, Spec.Child("behavior").Child("scaleDown"), errors);
     }

@@ -22,8 +22,6 @@ internal static class MetricRules
         var given = sources.Where(s => s.Value is not null).ToList();
         if (given.Count > 0)
             CheckSource(given[0].Value, path.Child(given[0].Member), errors);
-        if (!Types.Contains(metric.Type))
-            errors.NotSupported(path.Child("type"), metric.Type, Types); // Kubernetes reports it twice
         foreach ((_, string member, _) in sources.Where(s => s.Type == metric.Type && s.Value is null))
             errors.Required(path.Child(member), "must populate information for the given metric source");
         foreach ((_, string member, _) in given.Where(s => given.Count > 1 && s.Type != metric.Type))

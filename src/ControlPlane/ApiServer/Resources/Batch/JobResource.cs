@@ -25,8 +25,6 @@ public static class JobResource
 /// <summary>The server generates the selector of a job. The number of completions is immutable unless it is indexed.</summary>
 public sealed class JobStrategy : DefaultingStrategy<Job>
 {
-    public override bool ValidatesUpdateAsNew => true;
-
     public override bool TracksGeneration => true;
 
     public override bool OrphansByDefault => true;

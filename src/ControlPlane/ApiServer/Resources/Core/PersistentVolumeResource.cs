@@ -27,8 +27,6 @@ public static class PersistentVolumeResource
 /// <summary>The source of a persistent volume is immutable.</summary>
 public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolume>
 {
-    public override bool ValidatesUpdateAsNew => true;
-
     public override JsonObject CreateStatus(RequestContext c) =>
         ApiJson.ToDocument(new PersistentVolumeStatus { Phase = "Pending", LastPhaseTransitionTime = new Time(c.Time.GetUtcNow()) });
 

@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Requests;
 using MiniKube.ControlPlane.ApiServer.Requests.Validation;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Devices;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Devices;
 
@@ -10,6 +11,11 @@ public abstract class ClaimStrategy<T> : DefaultingStrategy<T>
 {
     protected abstract object? SpecOf(T obj);
 
-    protected override void ValidateUpdate(RequestContext c, T obj, T old, FieldErrors errors) =>
-        errors.SameJson(Spec, SpecOf(obj), SpecOf(old));
+    protected override void ValidateUpdate(RequestContext c, T obj, T old, FieldErrors errors)
+    {
+        if (obj is ResourceClaim)
+            errors.Unchanged(Spec, SpecOf(obj), SpecOf(old));
+        else
+            errors.SameJson(Spec, SpecOf(obj), SpecOf(old));
+    }
 }

@@ -52,8 +52,9 @@ internal static class DeviceRules
 
     public static void Pool(FieldPath path, string name, FieldErrors errors)
     {
+        errors.RequireText(path, name);
         if (name.Length > NameRules.SubdomainMax) errors.Add(FieldError.TooLong(path, NameRules.SubdomainMax));
-        else if (name.Length > 0)
+        if (name.Length > 0)
             foreach (var part in name.Split('/')) errors.Rule(path, part, NameRules.Dns1123Subdomain(part));
     }
 

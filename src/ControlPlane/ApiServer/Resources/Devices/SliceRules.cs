@@ -44,7 +44,6 @@ internal static class SliceRules
 
     private static void Pool(FieldPath path, ResourcePool pool, FieldErrors errors)
     {
-        errors.RequireText(path.Child("name"), pool.Name);
         DeviceRules.Pool(path.Child("name"), pool.Name, errors);
         if (pool.ResourceSliceCount <= 0)
             errors.Invalid(path.Child("resourceSliceCount"), pool.ResourceSliceCount, "must be greater than zero");

@@ -54,7 +54,8 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
     protected override void ValidateUpdate(RequestContext c, EndpointSlice obj, EndpointSlice old, FieldErrors errors)
     {
         Validate(c, obj, errors);
-        errors.Same(FieldPath.Of("addressType"), obj.AddressType, old.AddressType);
+        if (obj.AddressType != old.AddressType)
+            errors.Invalid(FieldPath.Of("addressType"), null, FieldErrors.Immutable);
     }
 
     private static void Endpoint(Endpoint endpoint, string addressType, FieldPath path, FieldErrors errors)

@@ -59,14 +59,14 @@ public sealed class PriorityLevelConfigurationStrategy : DefaultingStrategy<Prio
         errors.RequireText(Spec.Child("type"), spec.Type);
         if (obj.Name == DefaultLevels.Exempt != (spec.Type == "Exempt"))
             errors.Invalid(Spec.Child("type"), spec.Type, "must be 'Exempt' if and only if `name` is 'exempt'");
-        if (spec is { Type: "Exempt", Limited: not null })
-            errors.Forbidden(Spec.Child("limited"), "must be nil if the type is not Limited");
-        if (spec is { Type: "Limited", Exempt: not null })
-            errors.Forbidden(Spec.Child("exempt"), "must be nil if the type is Limited");
+        if (spec is { Type: not "Limited", Limited: not null })
+            errors.Forbidden(Spec.Child("limited"), "");
+        if (spec is { Type: not "Exempt", Exempt: not null })
+            errors.Forbidden(Spec.Child("exempt"), "");
         if (spec.Exempt is { } exempt)
             CheckShares(exempt.NominalConcurrencyShares, exempt.LendablePercent, Spec.Child("exempt"), errors);
         if (spec is { Type: "Limited", Limited: null })
-            errors.Required(Spec.Child("limited"), "must not be empty when type is Limited");
+            errors.Required(Spec.Child("limited"));
         else if (spec.Limited is { } limited)
             Check(limited, Spec.Child("limited"), errors);
         if (obj.Name == DefaultLevels.CatchAll
@@ -93,11 +93,11 @@ public sealed class PriorityLevelConfigurationStrategy : DefaultingStrategy<Prio
         errors.RequireText(response.Child("type"), limited.LimitResponse?.Type);
         switch (limited.LimitResponse)
         {
-            case { Type: "Reject", Queuing: not null }:
-                errors.Forbidden(queuing, "must be nil if limited.limitResponse.type is not Limited");
+            case { Type: not "Queue", Queuing: not null }:
+                errors.Forbidden(queuing, "");
                 break;
             case { Type: "Queue", Queuing: null }:
-                errors.Required(queuing, "must not be empty if limited.limitResponse.type is Limited");
+                errors.Required(queuing);
                 break;
             case { Queuing: { } queues }: Check(queues, queuing, errors); break;
         }

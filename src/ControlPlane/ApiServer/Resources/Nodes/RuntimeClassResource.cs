@@ -48,6 +48,7 @@ public sealed class RuntimeClassStrategy : TypedStrategy<RuntimeClass>
     protected override void ValidateUpdate(RequestContext c, RuntimeClass obj, RuntimeClass old, FieldErrors errors)
     {
         Validate(c, obj, errors);
-        errors.Same(FieldPath.Of("handler"), obj.Handler, old.Handler);
+        if (obj.Handler != old.Handler)
+            errors.Invalid(FieldPath.Of("handler"), null, FieldErrors.Immutable);
     }
 }

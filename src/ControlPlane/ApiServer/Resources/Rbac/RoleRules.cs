@@ -40,7 +40,7 @@ internal static class RoleRules
     public static void ReferenceStays(RoleRef? role, RoleRef? old, FieldErrors errors)
     {
         if (!JsonEquality.Same(role, old))
-            errors.Invalid(FieldPath.Of("roleRef"), InternalValue.Of(role), "cannot change roleRef");
+            errors.Invalid(FieldPath.Of("roleRef"), InternalValue.Of(role), FieldErrors.Immutable);
     }
 
     /// <summary>Users and groups belong to the RBAC group, service accounts to the core group.</summary>

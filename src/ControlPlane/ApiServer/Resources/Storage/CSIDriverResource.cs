@@ -39,6 +39,9 @@ public sealed class CSIDriverStrategy : DefaultingStrategy<CSIDriver>
     public override ResourceStrategy With(FeatureSet features) =>
         features.IsEnabled(Gates.VolumeLimitScaling) ? this : new CSIDriverStrategy { HasVolumeLimitScaling = false };
 
+    public override bool MayLackDefaults(ReadOnlySpan<byte> json) =>
+        HasVolumeLimitScaling && JsonMember.Of(JsonMember.Of(json, "spec"u8), "preventPodSchedulingIfMissing"u8).IsEmpty;
+
     /// <summary>The generation counts the changes of the spec, so a new driver has none.</summary>
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {
