@@ -1,3 +1,6 @@
+using MiniKube.Machinery.Hosting.Features;
+using MiniKube.Machinery.Hosting.Release;
+
 namespace MiniKube.Integration.Tests.Answers;
 
 /// <summary><c>mk compare</c>.</summary>
@@ -5,7 +8,7 @@ internal static class CompareCommand
 {
     private const string Usage = """
         Usage: mk compare [--peer PATH | --odd PATH | --accept]
-               mk compare kubectl | scheduler | controllers | kubelet [--help]
+               mk compare kubectl | scheduler | controllers | kubelet | release | all [--help]
 
         Sends recorded requests to our API server, and prints the answers that differ from those of kube-apiserver, by cause.
 
@@ -29,12 +32,29 @@ internal static class CompareCommand
         }
 
         if (args is ["--peer", var peer])
-            (await Recording.RecordAsync(peer, Requests.For(Sample.Read($"{Recording.Folder}/samples.yaml")))).Write();
+        {
+            (await RecordAsync(peer, KubernetesVersion.Release)).Write();
+            (await RecordAsync(peer, $"{KubernetesVersion.Previous}")).Write(Recording.Emulated);
+        }
+
         var recording = Recording.Read();
+        var accepted = await File.ReadAllLinesAsync(Difference.KnownFile);
         List<Difference> differences = await recording.ReplayAsync();
         if (args is ["--accept"]) await File.WriteAllLinesAsync(Difference.KnownFile, differences.Select(d => d.Request));
         Print(recording, differences);
-        return 0;
+
+        var emulated = Recording.Read(Recording.Emulated);
+        var known = differences.Select(d => d.Request).ToHashSet(StringComparer.Ordinal);
+        var further = (await emulated.ReplayAsync()).FindAll(d => !known.Contains(d.Request));
+        further.ForEach(Console.WriteLine);
+        Console.WriteLine($"With --emulated-version={emulated.Release}, {further.Count} others of {emulated.Exchanges.Count} differ");
+        return further.Count == 0 && (args is ["--accept"] || known.IsSubsetOf(accepted)) ? 0 : 1;
+    }
+
+    private static Task<Recording> RecordAsync(string peer, string release)
+    {
+        var requests = Requests.For(Sample.Read($"{Recording.Folder}/samples.yaml"), FeatureSet.Of(GateReader.ApiServer, [], release));
+        return Recording.RecordAsync(peer, requests, release);
     }
 
     private static void Print(Recording recording, List<Difference> differences)

@@ -16,8 +16,14 @@ internal static partial class Normalization
         // The order of managers depends on whether they wrote in the same second.
         JsonArray list when name == "managedFields" =>
             new JsonArray([.. list.Select(e => Apply(e)).OrderBy(e => $"{e!["manager"]} {e["subresource"]}", StringComparer.Ordinal)]),
+        // The conflicts of an apply come in the order of a Go map.
+        JsonArray list when name == "causes" && list.All(cause => (string?)cause!["reason"] == "FieldManagerConflict") =>
+            new JsonArray([.. list.Select(e => Apply(e)).OrderBy(e => $"{e!["field"]}", StringComparer.Ordinal)]),
         JsonArray list => new JsonArray([.. list.Select(e => Apply(e, name))]),
         _ when name is "resourceVersion" or "continue" => "*",
+
+        // Kubernetes stores a new kind in its beta version for a release or more, and MiniKube always in the stable one.
+        _ when name == "storageVersionHash" => "*",
         _ when name == "nodePort" && (int)value is >= 30000 and < 40000 => "*",
         _ when value.GetValueKind() == JsonValueKind.String =>
             name == "cells" ? Age().Replace(Text((string)value!), "*") : Text((string)value!),

@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Hosting.Features;
 
 namespace MiniKube.Integration.Tests.Answers;
 
@@ -32,13 +34,31 @@ internal sealed class Requests(Sample sample, Mutations mutations)
         "fieldSelector=spec.unknown%3Da", "fieldSelector=a", "resourceVersion=x", "resourceVersionMatch=Exact", "sendInitialEvents=true",
     ];
 
-    public static List<Request> For(List<Sample> samples)
+    /// <summary>Discovery, and the requests about each sample that a server with these features serves.</summary>
+    public static List<Request> For(List<Sample> samples, FeatureSet features)
     {
+        var unserved = ResourceTable.All.Where(r => r.Gate is { } gate && !features.IsEnabled(gate)).Select(r => r.Type).ToList();
         var mutations = new Mutations();
         IEnumerable<Request> namespaces = samples.Where(s => s.Type.Namespaced).Select(s => s.Namespace).Distinct().Select(name =>
             new Request($"namespace {name}", "POST", "/api/v1/namespaces", Metadata("name", name)));
         var account = new Request("account of pods", "POST", "/api/v1/namespaces/pod/serviceaccounts", Metadata("name", "default"));
-        return [.. namespaces, account, .. samples.SelectMany(s => new Requests(s, mutations).All()).DistinctBy(r => r.Name)];
+        IEnumerable<Request> ofSamples = samples.SelectMany(s => new Requests(s, mutations).All()).DistinctBy(r => r.Name)
+            // Mutations are handed out in turn, so the samples of these kinds take theirs too.
+            .Where(r => !unserved.Exists(type => r.Name.StartsWith($"{type.GroupResource} ", StringComparison.Ordinal)));
+        return [.. Discovery(), .. namespaces, account, .. ofSamples];
+    }
+
+    private static IEnumerable<Request> Discovery()
+    {
+        foreach (string root in ResourceTable.All.Select(r => r.Type.Root).Distinct().Append("/apis"))
+            yield return new Request($"discovery of {root}", "GET", root);
+        foreach (string root in (string[])["/api", "/apis"])
+        {
+            yield return new Request($"discovery in one document of {root}", "GET", root)
+            {
+                Accept = $"{Json};g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList",
+            };
+        }
     }
 
     private IEnumerable<Request> All() => sample.Type.Can("get")

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Hosting.Release;
+
 namespace MiniKube.Integration.Tests.Answers;
 
 [Trait("Part", "long")]
@@ -17,6 +19,18 @@ public sealed class SameAnswersTests
         Assert.True(regressions.Length == 0,
             $"{regressions.Length} answers are no longer identical:\n{string.Join('\n', regressions.Take(20))}");
         Assert.InRange(100 - (100.0 * differences.Count / recording.Exchanges.Count), LeastPercent, 100);
+    }
+
+    [Fact]
+    public async Task Emulating_the_previous_release_adds_no_difference()
+    {
+        var recording = Recording.Read(Recording.Emulated);
+
+        List<Difference> differences = await recording.ReplayAsync();
+
+        HashSet<string> known = [.. await File.ReadAllLinesAsync(Difference.KnownFile)];
+        Assert.Equal($"{KubernetesVersion.Previous}", recording.Release);
+        Assert.Equal("", string.Join('\n', differences.Where(d => !known.Contains(d.Request)).Take(20)));
     }
 
     [Fact]

@@ -337,6 +337,36 @@ spec:
   expirationSeconds: 3600
   request: LS0tLS1CRUdJTiBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0KTUlITE1ITUNBUUF3RVRFUE1BMEdBMVVFQXd3R2MyRnRjR3hsTUZrd0V3WUhLb1pJemowQ0FRWUlLb1pJemowRApBUWNEUWdBRUx5alFrOEI0U2c1Q1VnQUhaR3VWZTVzeHYxaXZCS2MyN2xvT3Vkc2ZUMWxpTmJRMHhyT0ZDK2I2CkhWeVpTOHN3QkxQN2s2ME84TzB5bXFvYXY4d3NPS0FBTUFvR0NDcUdTTTQ5QkFNQ0EwZ0FNRVVDSVFDa1lDRHEKQis2cG4zeXpVRXBUZ2VOcld6MzZ4c0VocDhGTzdBelJRN1cwcEFJZ0JHcGl6NmtrengxempDNFVXTEh1VE43cgpVY29zSUI5OWVGZ0I3SmY2eWN3PQotLS0tLUVORCBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0K
 ---
+apiVersion: certificates.k8s.io/v1
+kind: ClusterTrustBundle
+spec:
+  trustBundle: |
+    -----BEGIN CERTIFICATE-----
+    MIIBdzCCAR2gAwIBAgIUI6Qq74tCcEvPwaMXWOTatNM5BCkwCgYIKoZIzj0EAwIw
+    ETEPMA0GA1UEAwwGc2FtcGxlMB4XDTI3MDEwOTE1NDA0NFoXDTM3MDEwNjE1NDA0
+    NFowETEPMA0GA1UEAwwGc2FtcGxlMFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAE
+    vR3E5RKMO9evOZpA3blM6j5WBkBp8yp1GKRbMmzIchE0iOhh2hDJVUUGiQWA+v1a
+    L6yw/93niPq9lj/RqKFBKKNTMFEwHQYDVR0OBBYEFGrMC2L7IIDHfNurV8ogSvWG
+    1WK+MB8GA1UdIwQYMBaAFGrMC2L7IIDHfNurV8ogSvWG1WK+MA8GA1UdEwEB/wQF
+    MAMBAf8wCgYIKoZIzj0EAwIDSAAwRQIhAIn85nPOC0LpkHfApIR2nN2fo1L42jln
+    BeYmW6iKiZmbAiBGwjwcMBGmaamurlMBT3Ywa111qp6NIpdviiKkAYRcHA==
+    -----END CERTIFICATE-----
+---
+apiVersion: storagemigration.k8s.io/v1
+kind: StorageVersionMigration
+spec: {resource: {group: apps, resource: deployments}}
+status:
+  resourceVersion: '5'
+  conditions: [{type: Running, status: 'True', reason: Started, message: m, lastTransitionTime: '2020-01-01T00:00:00Z'}]
+---
+apiVersion: resource.k8s.io/v1
+kind: DeviceTaintRule
+spec:
+  deviceSelector: {driver: gpu.example.com, pool: p, device: d}
+  taint: {key: example.com/broken, value: v, effect: NoExecute, timeAdded: '2020-01-01T00:00:00Z'}
+status:
+  conditions: [{type: EvictionInProgress, status: 'True', reason: Pending, message: m, lastTransitionTime: '2020-01-01T00:00:00Z'}]
+---
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass
 spec: {selectors: [{cel: {expression: 'true'}}], config: [{opaque: {driver: gpu.example.com, parameters: {a: b}}}]}
