@@ -11,18 +11,21 @@ internal static class ListedDifferences
 {
     private static readonly (string Name, Func<Difference, Facts, Facts, bool> Matches)[] Rules =
     [
+        ("scaling-always-ends", PausedDeploymentLosesItsOnlySet),
         ("retries-within-a-minute", AvailabilityWaitsForRetry),
         ("statefulset-waits-less", PodWaitsForFreedName),
+        ("statefulset-waits-less", PodWaitsForPodOfPredecessor),
         ("statefulset-waits-less", ClaimIsNotReplacedYet),
         ("last-state-of-a-pod", CollectedPodIsDeletedTwice),
         ("last-state-of-a-pod", UnboundPodKeepsItsRevision),
-        ("job-status-during-backoff", JobMiscountsPods),
-        ("job-status-during-backoff", SuspendedJobNeverFails),
+        ("refused-job-status", SuspendedJobNeverFails),
         ("job-stopped-pods-skip-policy", StoppedPodFailsJob),
         ("toleration-clock", SecondTaintKeepsDeadline),
+        ("toleration-clock", SecondTaintSparesTerminatingPod),
         ("silent-node-pods", PodOfSilentNodeStaysReady),
         ("current-statuses", BudgetMissesScaling),
         ("current-statuses", BudgetMissesRelabelledPod),
+        ("current-statuses", BudgetMissesDeletedSet),
         ("current-statuses", EndedPodStaysEndpoint),
         ("claims-and-volumes", DeletedClaimIsBound),
         ("careful-deletions", DeletedOwnerCreatesRevision),
@@ -36,14 +39,11 @@ internal static class ListedDifferences
     public static string? NameOf(Difference difference, IReadOnlySet<string> ours, IReadOnlySet<string> original,
         IEnumerable<Difference> earlier)
     {
-        // A failure that the original's Job has counted late gets another back-off.
-        var wasCountedLate = earlier.Any(previous =>
-            previous is { ListedAs: "job-status-during-backoff", Cause: "pods: finalizers" } && previous.Step == difference.Step - 1);
-        if (wasCountedLate && Is(difference.Fact, @"^state of pod: \S+ v1 Pending(?!.*terminating)"))
-            return "job-status-during-backoff";
-        // An event stays a fact in all later steps.
-        if (earlier.Any(previous => previous.ListedAs == "last-state-of-a-pod" && previous.Fact == difference.Fact))
-            return "last-state-of-a-pod";
+        // An event stays a fact in all later steps, and so does the reason for a pod's end.
+        if (Is(difference.Cause, "^(events: .*|pods: condition DisruptionTarget)$")
+            && earlier.FirstOrDefault(previous => previous.Fact == difference.Fact && previous.ListedAs is not null) is { } first)
+            return first.ListedAs;
+        if (OutlivesItsTimeToLive(difference, new Facts(ours), earlier)) return "refused-job-status";
         if (IsLostWithOutdatedOwner(difference, new Facts(original), earlier)) return "careful-deletions";
         return Array.Find(Rules, rule => rule.Matches(difference, new Facts(ours), new Facts(original))).Name;
     }
@@ -65,6 +65,11 @@ internal static class ListedDifferences
         return hasLostClaim || original.Has(@"^state of step: (remove|delete by force) \[a-\d+ .* orphan");
     }
 
+    /// <summary>Nor does it notice that the last pod of a deleted StatefulSet with its own name has gone.</summary>
+    private static bool PodWaitsForPodOfPredecessor(Difference difference, Facts ours, Facts original) =>
+        difference is { IsOurs: true, Cause: "state of pod" } && original.Has(@"^state of step: .*remove \[a-\d+ .* terminating")
+        && original.Sum("^statefulsets a: spec.replicas") > 0 && !original.Has("^state of pod:");
+
     /// <summary>The original's StatefulSet creates the missing claim of a pod only when something else has changed.</summary>
     private static bool ClaimIsNotReplacedYet(Difference difference, Facts ours, Facts original) =>
         difference.IsOurs && Regex.Match(difference.Fact, @"^persistentvolumeclaims data-(a-\d+):") is { Success: true } claim
@@ -81,26 +86,16 @@ internal static class ListedDifferences
         && original.Has($@"^state of step: delete \[{pod.Groups[1]} v\d Pending unbound\]")
         && (difference.IsOurs ? original : ours).Has($@"^state of pod: {pod.Groups[1]} v\d Pending unbound$");
 
-    /// <summary>While its status is refused, the original also keeps the finalizers of the pods that it could not count.</summary>
-    private static bool JobMiscountsPods(Difference difference, Facts ours, Facts original)
-    {
-        const string Tracked = "^pods .*: finalizers = .*job-tracking";
-        var keepsRemovedPod = difference.Cause == "state of pod" && original.Count(" removed") > ours.Count(" removed");
-        var isAffected = keepsRemovedPod || Is(difference.Cause, "^(jobs: status.*|pods: finalizers)$");
-        var isBehind = original.Sum("^jobs a: status.failed =") < ours.Sum("^jobs a: status.failed =")
-            || original.Sum("^jobs a: status.terminating") > original.Count("^state of pod: .* (Pending|Running) .*terminating");
-        var missesFailure = isBehind && ours.Sum("^jobs a: status.ready") > 0 && original.Count(Tracked) > ours.Count(Tracked);
-        return isAffected && ours.Has("^jobs a: status.active") && CountsRightly(ours) && (!CountsRightly(original) || missesFailure);
-
-        static bool CountsRightly(Facts facts) =>
-            facts.Sum("^jobs a: status.active") == facts.Count(@"^state of pod: \S+ v1 (Pending|Running)(?!.*(terminating|orphan))");
-    }
-
     /// <summary>The API server refuses the original's final status, because it has no start time.</summary>
     private static bool SuspendedJobNeverFails(Difference difference, Facts ours, Facts original) =>
         difference.IsOurs && Is(difference.Cause, "^(jobs: (condition Failed|status.startTime)|events: Job .*)$")
         && ours.Has("^jobs a: condition Failed = True")
         && original.Has("^jobs a: condition FailureTarget = True") && !original.Has("^jobs a: status.startTime");
+
+    /// <summary>Ours has deleted the failed Job after <c>ttlSecondsAfterFinished</c>, while the original's never finishes.</summary>
+    private static bool OutlivesItsTimeToLive(Difference difference, Facts ours, IEnumerable<Difference> earlier) =>
+        !difference.IsOurs && difference.Cause.StartsWith("jobs: ", StringComparison.Ordinal) && !ours.Has("^jobs a:")
+        && earlier.Any(previous => previous.ListedAs == "refused-job-status");
 
     private static bool StoppedPodFailsJob(Difference difference, Facts ours, Facts original) =>
         original.Has("^jobs a: condition FailureTarget = True PodFailurePolicy") && !ours.Has("^jobs a: condition FailureTarget")
@@ -115,6 +110,14 @@ internal static class ListedDifferences
 
         static int Evicted(Facts facts, int node) => facts.Count($"^state of pod: .* terminating.* node{node}");
     }
+
+    /// <summary>The same for a pod that terminates already, so that only its condition and an event show the eviction.</summary>
+    private static bool SecondTaintSparesTerminatingPod(Difference difference, Facts ours, Facts original) =>
+        difference.Cause is "pods: condition DisruptionTarget" or "events: Pod TaintManagerEviction"
+        && Regex.Match(difference.Fact, @"^\w+ (a-\d+):") is { Success: true } pod
+        && Enumerable.Range(0, 3).Any(node => original.Has($"^state of pod: {pod.Groups[1]} .* terminating.* node{node}")
+            && ours.Has($"^state of node: node{node} .* maintenance:NoExecute .*:NoExecute"))
+        && ours.Has($"^pods {pod.Groups[1]}: condition DisruptionTarget = True DeletionByTaintManager");
 
     private static bool PodOfSilentNodeStaysReady(Difference difference, Facts ours, Facts original)
     {
@@ -137,10 +140,21 @@ internal static class ListedDifferences
 
     private static bool BudgetMissesRelabelledPod(Difference difference, Facts ours, Facts original)
     {
-        const string Expected = "^poddisruptionbudgets a: status.expectedPods";
-        return difference.Cause.StartsWith("poddisruptionbudgets: ", StringComparison.Ordinal) && ours.Has("^state of step: unlabel")
-            && ours.Sum(Expected) == ours.Count("^state of pod: (?!.*unlabelled)") && original.Sum(Expected) > ours.Sum(Expected);
+        return difference.Cause.StartsWith("poddisruptionbudgets: ", StringComparison.Ordinal) && ours.Has("^state of pod: .*unlabelled")
+            && (CountsTooMany("expectedPods", "") || CountsTooMany("currentHealthy", ".* ready(?! terminating)"));
+
+        bool CountsTooMany(string field, string state)
+        {
+            var counted = $"^poddisruptionbudgets a: status.{field}";
+            return ours.Sum(counted) == ours.Count($"^state of pod: (?!.*unlabelled){state}") && original.Sum(counted) > ours.Sum(counted);
+        }
     }
+
+    /// <summary>The original's budget notices that a pod's ReplicaSet is gone only when a pod changes.</summary>
+    private static bool BudgetMissesDeletedSet(Difference difference, Facts ours, Facts original) =>
+        Is(difference.Cause, "^(poddisruptionbudgets: condition DisruptionAllowed|events: PodDisruptionBudget CalculateExpected.*)$")
+        && Enumerable.Range(1, 3).Any(version => ours.Has($"^poddisruptionbudgets a: .* found no controllers for pod .a-<v{version}>")
+            && original.Has($"^state of pod: a-<v{version}>") && !original.Has($"^replicasets a-<v{version}>"));
 
     /// <summary>The original does not notice the end of a pod that was not ready before.</summary>
     private static bool EndedPodStaysEndpoint(Difference difference, Facts ours, Facts original)
@@ -185,6 +199,11 @@ internal static class ListedDifferences
             return original.Has(owner) && !ours.Has(owner);
         }
     }
+
+    /// <summary>Without a history, the original deletes the ReplicaSet that it has just scaled up, by its old size.</summary>
+    private static bool PausedDeploymentLosesItsOnlySet(Difference difference, Facts ours, Facts original) =>
+        difference.IsOurs && original.Has(@"^state of step: PATCH .*deployments/a .*""paused"":true")
+        && original.Sum("^deployments a: spec.replicas") > 0 && !original.Has("^replicasets ");
 
     /// <summary>The original has deleted a claim together with the owner that ours had removed.</summary>
     private static bool IsLostWithOutdatedOwner(Difference difference, Facts original, IEnumerable<Difference> earlier)

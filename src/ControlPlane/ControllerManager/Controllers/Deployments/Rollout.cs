@@ -37,9 +37,13 @@ internal sealed class Rollout
 
     public ReplicaSet? Created { get; private set; }
 
+    /// <summary>In the order in which they were scaled, which the events show.</summary>
     public IReadOnlyList<ReplicaSetUpdate> Updates =>
-        [.. _sets.Where(s => _originals.TryGetValue(s.Name, out var before) && !ReferenceEquals(before, s)).Select(
-            s => new ReplicaSetUpdate(s, SizeOf(_originals[s.Name])) { Sizes = SizesOf(s) })];
+    [
+        .. _sets.Where(s => _originals.TryGetValue(s.Name, out var before) && !ReferenceEquals(before, s))
+            .OrderBy(s => _scalings.FindIndex(scaling => scaling.Name == s.Name))
+            .Select(s => new ReplicaSetUpdate(s, SizeOf(_originals[s.Name])) { Sizes = SizesOf(s) }),
+    ];
 
     public static int SizeOf(ReplicaSet set) => set.Spec?.Replicas ?? 1;
 

@@ -13,13 +13,12 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.DeviceTaintEvictio
 
 /// <summary>Evicts pods whose claims do not, or no longer, tolerate the NoExecute taints of their devices. Keys are pods, and
 /// the rules whose status counts them.</summary>
-internal sealed class DeviceTaintEvictionController : KeyedController
+internal sealed partial class DeviceTaintEvictionController : KeyedController
 {
     private const string ByPool = "pool";
     private const string RulePrefix = "Rule/";
     private const string EventReason = "DeviceTaintManagerEviction";
 
-    private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(1);
     private readonly ILister<Pod> _pods;
     private readonly ILister<ResourceClaim> _claims;
     private readonly ILister<ResourceSlice> _slices;
@@ -29,9 +28,6 @@ internal sealed class DeviceTaintEvictionController : KeyedController
 
     /// <summary>By the key of the pod, the evictions that are waiting for their time, or that the cache does not show yet.</summary>
     private readonly ConcurrentDictionary<string, (string Uid, bool IsDone)> _evictions = new(StringComparer.Ordinal);
-
-    /// <summary>By the UID of a rule, how many pods it has evicted.</summary>
-    private readonly ConcurrentDictionary<string, int> _evicted = new(StringComparer.Ordinal);
 
     public DeviceTaintEvictionController(ControllerContext context)
         : base(context, "device-taint-eviction-controller")
@@ -97,23 +93,6 @@ internal sealed class DeviceTaintEvictionController : KeyedController
         foreach (var rule in causes) _evicted.AddOrUpdate(rule.Uid, 1, (_, count) => count + 1);
         _deletions.Increment();
         _delay.Observe((Now - deadline).TotalSeconds);
-    }
-
-    private async Task ReportAsync(DeviceTaintRule rule, CancellationToken cancellationToken)
-    {
-        var published = _slices.List().GroupBy(PoolOf).SelectMany(DeviceEvictionDeadline.Newest)
-            .Sum(slice => (slice.Devices ?? []).Count(device => DeviceTaints.Selects(rule, slice.Driver, slice.Pool!.Name, device.Name)));
-        var allocated = _claims.List().SelectMany(DevicesOf).Count(device => Selects(rule, device));
-        var pending = _pods.List().Where(pod => UsesDevices(pod) && !pod.IsBeingDeleted && IsAffected(pod, rule))
-            .Where(pod => _evictions.GetValueOrDefault(pod.Key) != (pod.Uid, true));
-        var condition = new RuleProgress([.. pending], _evicted.GetValueOrDefault(rule.Uid), published, allocated).ConditionOf(rule, Now);
-
-        var all = rule.Status?.Conditions ?? [];
-        var isReported = all.Any(old => (old.Type, old.Reason, old.Message, old.ObservedGeneration)
-            == (condition.Type, condition.Reason, condition.Message, condition.ObservedGeneration));
-        if (isReported) return;
-        var status = new DeviceTaintRuleStatus { Conditions = [.. all.Where(old => old.Type != condition.Type), condition] };
-        await Client.Resource<DeviceTaintRule>().UpdateStatusAsync(rule with { Status = status }, cancellationToken);
     }
 
     private IEnumerable<DeviceTaintRule> EvictingRules => _rules.List().Where(rule => rule.Spec?.Taint?.Effect == Taints.NoExecute);

@@ -53,7 +53,7 @@ public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyL
         // 1. Create the missing pods, and delete those that have ended.
         var first = set.Spec?.Ordinals?.Start ?? 0;
         var end = int.CreateSaturating((long)first + (set.Spec?.Replicas ?? 1));
-        var firstUpdated = (long)first + NotUpdated(set);
+        var firstUpdated = (long)first + NotUpdated(set, hasBudget);
         var creations = 0;
         for (var ordinal = first; ordinal < end; ordinal++)
         {
@@ -112,10 +112,11 @@ public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyL
 
     /// <summary>How many of the lowest ordinals are created with the revision from before the update. Without a partition these are the
     /// ones that the update has not reached, so that a broken release does not spread.</summary>
-    private static int NotUpdated(StatefulSet set) => set.Spec?.UpdateStrategy switch
+    private static int NotUpdated(StatefulSet set, bool hasBudget) => set.Spec?.UpdateStrategy switch
     {
         { Type: "OnDelete" } => 0,
         { RollingUpdate: { } rolling } => rolling.Partition ?? 0,
+        _ when hasBudget && !IsOrdered(set) => 0, // an outdated pod would be deleted again at once, because it is not available yet
         _ => set.Status?.CurrentReplicas ?? 0,
     };
 

@@ -110,6 +110,16 @@ public sealed class StatefulSetPlanTests
     }
 
     [Fact]
+    public void A_parallel_update_without_a_partition_creates_no_pod_that_it_would_delete_again()
+    {
+        var set = Set(2, "Parallel");
+        var spec = set.Spec! with { UpdateStrategy = new() { Type = "RollingUpdate" } };
+        set = set with { Spec = spec, Status = new() { CurrentReplicas = 1 } };
+
+        Assert.Equal("+0:r2", Text(StatefulSetPlan.For(set, [Member(1)], "r1", "r2", Now)));
+    }
+
+    [Fact]
     public void FinishedUpdateBecomesTheCurrentRevision()
     {
         var half = StatefulSetPlan.Status(Set(2), [Member(0), Member(1, "r2")], "r1", "r2", Now);
