@@ -94,6 +94,7 @@ public static class SchedulerApp
             Profiles = profiles,
             Waiting = waiting,
             Status = status,
+            NominatesWaitingPods = features.IsEnabled(Gates.NominatedNodeNameForExpectation),
             Events = recorder,
             Metrics = metrics,
             Time = time,

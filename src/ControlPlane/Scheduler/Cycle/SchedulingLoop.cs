@@ -83,7 +83,7 @@ public sealed class SchedulingLoop
         if (BindingCycle.HasToWait(profile, state, queued.Pod, node, status))
         {
             SchedulerLog.Waiting(_parts.Log, queued.Pod.Key, node);
-            _parts.Status.Expected(queued.Pod, node);
+            if (_parts.NominatesWaitingPods) _parts.Status.Expected(queued.Pod, node);
             var removed = _parts.Queue.Waits(queued);
             return Remember(BindAsync(profile, state, queued, new Choice(node, timeout, began, removed), null, cancellationToken));
         }

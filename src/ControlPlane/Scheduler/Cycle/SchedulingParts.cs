@@ -32,6 +32,9 @@ public sealed record SchedulingParts
     /// <summary>Called for each pod that no node can run, before its status is written.</summary>
     internal Action<PodInfo, FilterDiagnosis>? Diagnosed { get; init; }
 
+    /// <summary>Whether the status of a pod that waits for a volume or a device names the chosen node.</summary>
+    public bool NominatesWaitingPods { get; init; } = true;
+
     public int PercentageOfNodesToScore { get; init; }
 
     public int Parallelism { get; init; } = 16;

@@ -15,7 +15,6 @@ internal sealed class DeviceInputs(Draw draw, List<JsonObject> objects, IReadOnl
 
     private readonly List<(string Namespace, string Name)> _claims = [];
 
-    /// <summary>With counters, no device is tainted and no claim has constraints: see the difference <c>device-search</c>.</summary>
     private readonly bool _hasCounters = draw.Chance(0.35);
 
     public void AddDevices()
@@ -76,7 +75,7 @@ internal sealed class DeviceInputs(Draw draw, List<JsonObject> objects, IReadOnl
             capacity = new { memory },
             allowMultipleAllocations = !isPartitioned && draw.Chance(0, 0.15) ? true : (bool?)null,
             consumesCounters = isPartitioned ? new[] { new { counterSet = "board", counters = new { memory } } } : null,
-            taints = isPartitioned || draw.Chance(0.85) ? null : new[] { new { key = "hot", effect = draw.Of("NoSchedule", "None") } },
+            taints = draw.Chance(0.85) ? null : new[] { new { key = "hot", effect = draw.Of("NoSchedule", "None") } },
         };
     }
 
@@ -84,7 +83,7 @@ internal sealed class DeviceInputs(Draw draw, List<JsonObject> objects, IReadOnl
     {
         var isLink = draw.Chance(0.12);
         var wantsAll = constraint is null && draw.Chance(0.03, 0.1);
-        var count = constraint == "distinctAttribute" ? 1 : draw.Of(1, 1, 1, 2, 3);
+        var count = draw.Of(1, 1, 1, 2, 3);
         return Draw.Json(new
         {
             name,
@@ -101,7 +100,7 @@ internal sealed class DeviceInputs(Draw draw, List<JsonObject> objects, IReadOnl
 
     private string NewClaim(string ns)
     {
-        var constraint = _hasCounters ? null : draw.Maybe(0.3, 0.4, () => draw.Of("matchAttribute", "distinctAttribute"));
+        var constraint = draw.Maybe(0.3, 0.4, () => draw.Of("matchAttribute", "distinctAttribute"));
         var requests = Enumerable.Range(0, draw.Of(1, 2)).Select(i => draw.Chance(0.3)
             ? (object)new { name = $"r{i}", firstAvailable = new[] { Demand("best", constraint), Demand("second", constraint) } }
             : new { name = $"r{i}", exactly = Demand(null, constraint) }).ToList();

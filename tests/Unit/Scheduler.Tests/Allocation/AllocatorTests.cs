@@ -81,8 +81,8 @@ public sealed class AllocatorTests
         var outcome = Allocate([Slice(Gpus(2))], Claim([]) with { Spec = new() { Devices = devices } });
         Assert.Equal(7, outcome.Score);
         Assert.Equal(
-            ["FromClass class a/s1,r", "FromClaim claim ", "FromClaim claim a", "FromClaim claim a/s1,r"],
-            outcome.Results[0].Devices!.Config!.Select(c => $"{c.Source} {c.Opaque!.Driver} {string.Join(',', c.Requests!)}"));
+            ["FromClass class ", "FromClaim claim ", "FromClaim claim a", "FromClaim claim "],
+            outcome.Results[0].Devices!.Config!.Select(c => $"{c.Source} {c.Opaque!.Driver} {string.Join(',', c.Requests ?? [])}"));
     }
 
     [Theory]

@@ -10,6 +10,10 @@ namespace MiniKube.Scheduler.Tests.Allocation;
 
 public sealed class SelectorTests
 {
+    private const string MissingKey =
+        "Error: claim ns/c, request r: selector #0 on device d.io/p/g1: CEL runtime error: no such key: group. "
+        + "consider using CEL optional chaining (.? followed by orValue()) or guarding the check with has() for optional fields";
+
     private static readonly Device Card = new()
     {
         Attributes = new Dictionary<string, DeviceAttribute>
@@ -32,7 +36,8 @@ public sealed class SelectorTests
     [InlineData("device.attributes['unknown.io'].?model.orValue('') == ''", "True")]
     [InlineData("'unknown.io' in device.attributes", "False")]
     [InlineData("'other.io' in device.attributes && size(device.attributes) == 2", "True")]
-    [InlineData("cel.bind(a, device.attributes['unknown.io'].model, a == '')", "CEL runtime error: no such key: model")]
+    [InlineData("cel.bind(a, device.attributes['unknown.io'].model, a == '')", "CEL runtime error: no such key: model. "
+        + "consider using CEL optional chaining (.? followed by orValue()) or guarding the check with has() for optional fields")]
     [InlineData("device.attributes['d.io'].model", "CEL runtime error: CEL result of type string could not be converted to bool")]
     public void Selectors_that_the_API_server_accepts_are_evaluated(string expression, string expected)
     {
@@ -55,8 +60,8 @@ public sealed class SelectorTests
 
     [Theory]
     [InlineData(1, "r=g0")]
-    [InlineData(3, "Error: claim ns/c, request r: selector #0: CEL runtime error: no such key: group")]
-    [InlineData(0, "Error: claim ns/c, request r: selector #0: CEL runtime error: no such key: group")]
+    [InlineData(3, MissingKey)]
+    [InlineData(0, MissingKey)]
     public void A_failing_selector_is_an_error_once_the_search_reaches_the_device(int count, string expected) => Assert.Equal(
         expected, Allocate([Slice([Gpu(0, 0), Gpu(1)])], Claim([Ask(count, "device.attributes['d.io'].group == 0")])).Text());
 

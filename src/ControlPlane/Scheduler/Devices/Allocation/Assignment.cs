@@ -59,7 +59,11 @@ internal sealed class Assignment(PoolDevice[] devices, AllocatedDevices allocate
         foreach (var selector in demand.Selectors)
         {
             var result = device.ResultOf(selector.Compiled, deadline);
-            if (!result.IsMatch) return result.Error is null ? selector.Mismatch : new($"{selector.Origin}: {result.Error}", IsError: true);
+            if (result.IsMatch) continue;
+            var (driver, pool, name) = device.Id;
+            return result.Error is null
+                ? selector.Mismatch
+                : new($"{selector.Origin} on device {driver}/{pool}/{name}: {result.Error}", IsError: true);
         }
 
         return null;

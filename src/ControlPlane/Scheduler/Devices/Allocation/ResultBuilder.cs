@@ -39,14 +39,18 @@ internal static class ResultBuilder
         foreach (var users in chosen.GroupBy(d => d.Class.Name))
         {
             foreach (var config in users.First().Class.Spec?.Config ?? [])
-                yield return new() { Source = "FromClass", Requests = [.. users.Select(d => d.Name)], Opaque = config.Opaque };
+                yield return new() { Source = "FromClass", Requests = Named([.. users.Select(d => d.Name)]), Opaque = config.Opaque };
         }
 
         foreach (var config in claim.Spec?.Devices?.Config ?? [])
         {
             if (config.Requests is not { Count: > 0 } || chosen.Any(d => Demand.IsListed(config.Requests, d.RequestName, d.Name)))
-                yield return new() { Source = "FromClaim", Requests = config.Requests, Opaque = config.Opaque };
+                yield return new() { Source = "FromClaim", Requests = Named(config.Requests), Opaque = config.Opaque };
         }
+
+        // A configuration for all requests names none.
+        IReadOnlyList<string>? Named(IReadOnlyList<string>? requests) =>
+            requests is null || chosen.All(d => Demand.IsListed(requests, d.RequestName, d.Name)) ? null : requests;
     }
 
     /// <summary>Selects the nodes that can use all the devices; null if every node can. A device's selector has exactly one term.</summary>

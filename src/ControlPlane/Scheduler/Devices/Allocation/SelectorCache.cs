@@ -33,9 +33,13 @@ internal sealed class CompiledSelector(string expression)
     {
         if (!_compilation.IsSuccess) return _mismatch with { Error = $"CEL compile error: {_compilation.Message}" };
         var value = DeviceSelection.Evaluate(_compilation.Program, driver, device);
-        if (value.IsError) return _mismatch with { Error = $"CEL runtime error: {value.Error}" };
+        if (value.IsError) return _mismatch with { Error = $"CEL runtime error: {value.Error}{HintFor($"{value.Error}")}" };
         return value.IsTrue ? _match : _mismatch;
     }
+
+    private static string HintFor(string error) => error.Contains("no such key:", StringComparison.Ordinal)
+        ? ". consider using CEL optional chaining (.? followed by orValue()) or guarding the check with has() for optional fields"
+        : "";
 }
 
 internal sealed record SelectorResult(string Expression, bool IsMatch, string? Error = null);
