@@ -17,6 +17,8 @@ public sealed class PodSettingsTests
     [InlineData("cpuCFSQuotaPeriod: 2s", "cpuCFSQuotaPeriod (--cpu-cfs-quota-period) 2s must be between 1ms and 1sec")]
     [InlineData("crashLoopBackOff: {maxContainerRestartPeriod: 6m}", "(got: 360 seconds) must be set between 1s and 300s")]
     [InlineData("shutdownGracePeriod: 1m, shutdownGracePeriodByPodPriority: [{priority: 0}]", "Cannot specify both")]
+    [InlineData("memorySwap: {swapBehavior: UnlimitedSwap}", "memorySwap.swapBehavior \"UnlimitedSwap\" must be one of")]
+    [InlineData("memoryThrottlingFactor: 1.5", "must be greater than 0 and less than or equal to 1.0")]
     [InlineData($"{Policy}: Always", "option \"Always\" specified for")]
     [InlineData("preloadedImagesVerificationAllowlist: [a.test/b]", "can't set `preloadedImagesVerificationAllowlist`")]
     [InlineData($"{Allowlist}: ['a.test/b:1']", "neither tag nor digest")]
@@ -36,6 +38,10 @@ public sealed class PodSettingsTests
     [InlineData("2s", 2)]
     public void The_first_restart_delay_is_at_most_the_longest(string longest, int first) => Assert.Equal(
         TimeSpan.FromSeconds(first), Settings($"crashLoopBackOff: {{maxContainerRestartPeriod: {longest}}}").Pods.FirstRestartPeriod);
+
+    [Fact]
+    public void The_memory_policy_comes_from_the_file() => Assert.Equal(new MemoryPolicy { HasLimitedSwap = true, ThrottlingFactor = 0.8 },
+        Settings("memorySwap: {swapBehavior: LimitedSwap}, memoryThrottlingFactor: 0.8").Pods.Memory);
 
     [Fact]
     public void Shutdown_periods_by_priority_replace_the_default_flags()

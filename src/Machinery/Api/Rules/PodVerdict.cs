@@ -6,6 +6,16 @@ namespace MiniKube.Machinery.Api.Rules;
 /// <summary>What a node says in one condition of a pod.</summary>
 public readonly record struct PodVerdict(bool Status, string? Reason = null, string? Message = null)
 {
+    /// <summary>Why a pod without a sandbox is not ready to start containers.</summary>
+    public static PodVerdict NoSandbox { get; } = new(false, "PodSandboxNotReady", "no pod sandbox exists");
+
+    /// <summary>The same, if the pod's sandbox has been stopped.</summary>
+    public static PodVerdict StoppedSandbox { get; } = NoSandbox with { Message = "pod sandbox is not ready" };
+
+    /// <summary>For a pod whose sandbox does not come back. If it had one, that one counts as stopped, also after its removal.</summary>
+    public static PodVerdict OfLostSandbox(PodCondition? before) =>
+        before?.Status == "True" || before?.Message == StoppedSandbox.Message ? StoppedSandbox : NoSandbox;
+
     /// <summary>Whether the init containers have completed, and the sidecars have started.</summary>
     public static PodVerdict OfInit(Pod pod, string phase, IReadOnlyList<ContainerStatus> init, IReadOnlyList<ContainerStatus> main)
     {

@@ -129,6 +129,11 @@ public sealed class KubeletParts : IAsyncDisposable
         MemoryBytes = Amount.Units(NodeBuilder.Capacity(settings, facts)["memory"]),
         AppArmor = facts.AppArmor,
         MaxPids = pids.OnePod,
+        Memory = settings.Pods.Memory with
+        {
+            NodeSwapBytes = facts.SwapBytes,
+            AllocatableBytes = Amount.Units(NodeBuilder.Allocatable(settings, facts)["memory"]),
+        },
         CpuPeriod = (long)settings.Pods.CpuQuotaPeriod.TotalMicroseconds,
         Sandbox = new SandboxDefaults(
             settings.LogRoot, settings.CgroupRoot, settings.ClusterDns, settings.ClusterDomain, ResolverConfig.Empty,

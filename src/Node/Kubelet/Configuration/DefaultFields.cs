@@ -41,8 +41,6 @@ internal static class DefaultFields
         ["maxOpenFiles"] = "1000000",
         ["memoryManagerPolicy"] = "None",
         ["memoryReservationPolicy"] = "None",
-        ["memorySwap.swapBehavior"] = "NoSwap",
-        ["memoryThrottlingFactor"] = "0.9",
         ["nodeLeaseDurationSeconds"] = "40",
         ["nodeStatusMaxImages"] = "50",
         ["nodeStatusReportFrequency"] = "5m",

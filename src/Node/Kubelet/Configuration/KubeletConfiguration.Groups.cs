@@ -45,9 +45,19 @@ public sealed partial class KubeletConfiguration
         CpuQuotaPeriod = Or(flags.CpuQuotaPeriod, Span("cpuCFSQuotaPeriod")),
         MaxRestartPeriod = Span("crashLoopBackOff.maxContainerRestartPeriod"),
         ShutdownPeriods = Find<JsonArray>(ShutdownByPriority, "a list")?.Select(ShutdownPeriodOf).ToList(),
+        SwapBehavior = Text("memorySwap.swapBehavior"),
+        MemoryThrottlingFactor = Fraction("memoryThrottlingFactor"),
         VerificationPolicy = Text("imagePullCredentialsVerificationPolicy"),
         VerificationAllowlist = List("preloadedImagesVerificationAllowlist"),
     };
+
+    private double? Fraction(string path)
+    {
+        if (Text(path) is not { } text)
+            return null;
+
+        return double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : throw Wrong(path, text, "a number");
+    }
 
     private static ShutdownPeriod ShutdownPeriodOf(JsonNode? item)
     {

@@ -21,6 +21,10 @@ public sealed record PodFlags
 
     public string[]? VerificationAllowlist { get; init; }
 
+    public string? SwapBehavior { get; init; }
+
+    public double? MemoryThrottlingFactor { get; init; }
+
     /// <exception cref="FlagException">A value is invalid.</exception>
     internal PodSettings ToSettings()
     {
@@ -35,6 +39,12 @@ public sealed record PodFlags
             throw Invalid(
                 $"CrashLoopBackOff.MaxContainerRestartPeriod (got: {restart.TotalSeconds} seconds) must be set between 1s and 300s");
 
+        if (SwapBehavior is not (null or "LimitedSwap" or "NoSwap"))
+            throw Invalid($"memorySwap.swapBehavior \"{SwapBehavior}\" must be one of: \"\", \"LimitedSwap\" or \"NoSwap\"");
+
+        if (MemoryThrottlingFactor is not (null or (> 0 and <= 1)))
+            throw Invalid($"memoryThrottlingFactor {MemoryThrottlingFactor} must be greater than 0 and less than or equal to 1.0");
+
         try
         {
             return new PodSettings
@@ -42,6 +52,7 @@ public sealed record PodFlags
                 CpuQuotaPeriod = period,
                 MaxRestartPeriod = restart,
                 ShutdownPeriods = ShutdownPeriods ?? [],
+                Memory = new MemoryPolicy { HasLimitedSwap = SwapBehavior == "LimitedSwap", ThrottlingFactor = MemoryThrottlingFactor },
                 Verification = ImageVerification.Parse(VerificationPolicy, VerificationAllowlist ?? []),
             };
         }
@@ -67,6 +78,8 @@ public sealed record PodSettings
 
     /// <summary>Empty if a shutdown only tells critical pods from the others.</summary>
     public IReadOnlyList<ShutdownPeriod> ShutdownPeriods { get; init; } = [];
+
+    public MemoryPolicy Memory { get; init; } = MemoryPolicy.Default;
 
     public ImageVerification Verification { get; init; } = ImageVerification.Default;
 }

@@ -61,6 +61,7 @@ public sealed class ContainerConfigGenerator(
             NodeMemoryBytes = node.MemoryBytes,
             HasCgroupV2 = node.HasCgroupV2,
             CanLimitSwap = node.CanLimitSwap,
+            Memory = node.Memory,
             CpuPeriod = node.CpuPeriod,
             SeccompProfiles = paths.SeccompProfiles,
             SeccompDefault = node.Sandbox.SeccompDefault,

@@ -40,6 +40,8 @@ public sealed record ContainerInputs
 
     public bool CanLimitSwap { get; init; }
 
+    public MemoryPolicy Memory { get; init; } = MemoryPolicy.Default;
+
     /// <summary>The period of CPU limits, in microseconds.</summary>
     public long CpuPeriod { get; init; } = CgroupLimits.DefaultCpuPeriod;
 
@@ -78,7 +80,7 @@ public static class ContainerConfigs
             Linux = new Cri.LinuxContainerConfig
             {
                 Resources = CgroupLimits.ForContainer(pod, container, inputs.NodeMemoryBytes, inputs.HasCgroupV2, inputs.CanLimitSwap,
-                    inputs.CpuPeriod),
+                    inputs.CpuPeriod, inputs.Memory),
                 SecurityContext = SecurityContexts.Build(pod, container, inputs.ImageUser, inputs.SeccompProfiles, inputs.Users,
                     inputs.SeccompDefault),
             },

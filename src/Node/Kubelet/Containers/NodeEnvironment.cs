@@ -27,6 +27,8 @@ public sealed record NodeEnvironment
 
     public bool CanLimitSwap { get; init; }
 
+    public MemoryPolicy Memory { get; init; } = MemoryPolicy.Default;
+
     /// <summary>The period of CPU limits, in microseconds.</summary>
     public long CpuPeriod { get; init; } = CgroupLimits.DefaultCpuPeriod;
 

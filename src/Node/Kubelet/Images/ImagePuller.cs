@@ -47,7 +47,7 @@ public sealed class ImagePuller(
         using var step = TraceStep.Current?.Begin("pull", $"Pulls the image {text}.").OfContainer(container.Name);
         var name = ImageName.Parse(text) ?? throw Invalid(subject, text);
         var policy = container.ImagePullPolicy is { Length: > 0 } p ? p : name.IsLatest ? "Always" : "IfNotPresent";
-        var secrets = await SecretsAsync(pod, cancellationToken);
+        var (secrets, missingSecrets) = await SecretsAsync(pod, cancellationToken);
         var image = await FindAsync(subject, name, cancellationToken);
         if (image is not null && policy != "Always" && (access.Verification.Exempts(text) || await MayUseAsync(image)))
         {
@@ -62,7 +62,17 @@ public sealed class ImagePuller(
             events.Event(subject, "Warning", "ErrImageNeverPull", missing);
             throw new StartException("ErrImageNeverPull", missing);
         }
-        return await PullAsync(new PullAttempt(pod, name, null, sandbox), subject, text, secrets, cancellationToken);
+        try
+        {
+            return await PullAsync(new PullAttempt(pod, name, null, sandbox), subject, text, secrets, cancellationToken);
+        }
+        catch (StartException e) when (e.Reason == "ErrImagePull" && missingSecrets.Count > 0)
+        {
+            events.Event(pod, "Warning", "FailedToRetrieveImagePullSecret",
+                $"Unable to retrieve some image pull secrets ({string.Join(", ", missingSecrets)}); "
+                + "attempting to pull the image may not succeed.");
+            throw;
+        }
 
         async Task<bool> MayUseAsync(Cri.Image present) => await pulls.IsRecordedAsync(present, cancellationToken)
             && await access.AllowsAsync(pod, name, present.Id, () => ProofsAsync(pod, name, secrets, cancellationToken));
@@ -201,7 +211,7 @@ public sealed class ImagePuller(
         }
     }
 
-    private async Task<IReadOnlyList<Secret>> SecretsAsync(Pod pod, CancellationToken cancellationToken)
+    private async Task<(List<Secret> Found, List<string> Missing)> SecretsAsync(Pod pod, CancellationToken cancellationToken)
     {
         // A step of its own, because the pull can succeed despite its warnings.
         using var step = TraceStep.Current?.Begin("pull secrets", "Reads the pull secrets of the pod.", StepKind.Frame);
@@ -224,17 +234,13 @@ public sealed class ImagePuller(
                 missing.Add(reference.Name!);
             }
         }
-        if (missing.Count > 0)
-            events.Event(pod, "Warning", "FailedToRetrieveImagePullSecret",
-                $"Unable to retrieve some image pull secrets ({string.Join(", ", missing)}); "
-                + "attempting to pull the image may not succeed.");
-        if (!MultiTenant) return secrets;
+        if (!MultiTenant) return (secrets, missing);
         var bytes = 0;
         var used = secrets.TakeWhile(secret => (bytes += PullSecrets.ContentOf(secret).Length) <= PullSecrets.MaxBytes).ToList();
         if (used.Count < secrets.Count)
             events.Event(pod, "Warning", "FailedToRetrieveImagePullSecret", PullSecrets.Size.Refuse(
                 $"The image pull secrets exceed {PullSecrets.MaxBytes} bytes; {secrets[used.Count].Name} and those after it are not used."));
-        return used;
+        return (used, missing);
     }
 
     private static PresentImage Present(ImageName name, Cri.Image image) =>

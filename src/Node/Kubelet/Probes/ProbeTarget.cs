@@ -21,7 +21,7 @@ public sealed record ProbeTarget(Pod Pod, Container Container, string ContainerI
 
     /// <summary>The outcome if <see cref="Port"/> finds none, in the words of Kubernetes.</summary>
     internal static ProbeOutcome UnknownPort(IntOrString port) => ProbeOutcome.Unknown(
-        port.Text is null ? $"invalid port number: {port.Int}" : $"strconv.Atoi: parsing \"{port.Text}\": invalid syntax");
+        port.Text is null ? $"invalid port number: {port.Int}" : $"port \"{port.Text}\" not found");
 
     /// <summary>The pod can name any host, so the lookup counts against its namespace.</summary>
     /// <exception cref="SocketException">There is no such host, or it does not accept the connection.</exception>

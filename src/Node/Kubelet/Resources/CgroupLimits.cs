@@ -54,8 +54,9 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
 
     /// <summary>The CRI form of a container's requests and limits.</summary>
     public static Cri.LinuxContainerResources ForContainer(Pod pod, Container container, long nodeMemoryBytes, bool hasCgroupV2 = false,
-        bool canLimitSwap = false, long cpuPeriod = DefaultCpuPeriod)
+        bool canLimitSwap = false, long cpuPeriod = DefaultCpuPeriod, MemoryPolicy? memory = null)
     {
+        memory ??= MemoryPolicy.Default;
         var limits = InheritedLimits.Effective(pod, container).Limits;
         var cpuLimit = Amount.Milli(limits, "cpu") ?? 0;
         var cpuRequest = Amount.Milli(container.Resources?.Requests, "cpu") ?? cpuLimit;
@@ -69,8 +70,9 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
         };
         // An OOM kill ends all processes of the container. Runtimes refuse this setting on cgroup v1.
         if (hasCgroupV2) resources.Unified["memory.oom.group"] = "1";
-        // Kubernetes' NoSwap. Cgroup v1 limits only the sum of memory and swap.
-        if (canLimitSwap && hasCgroupV2) resources.Unified["memory.swap.max"] = "0";
+        if (hasCgroupV2 && memory.ThrottleOf(pod, container) is { } high) resources.Unified["memory.high"] = high;
+        // Cgroup v1 limits only the sum of memory and swap, so containers get no swap there.
+        if (canLimitSwap && hasCgroupV2) resources.Unified["memory.swap.max"] = $"{memory.SwapOf(pod, container, nodeMemoryBytes)}";
         else if (canLimitSwap) resources.MemorySwapLimitInBytes = resources.MemoryLimitInBytes;
         resources.HugepageLimits.AddRange(HugePageLimits(pod, container));
         return resources;

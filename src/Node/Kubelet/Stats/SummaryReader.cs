@@ -61,7 +61,7 @@ public sealed partial class SummaryReader(SummarySources parts, Func<IReadOnlyLi
     private Counters NodeCounters()
     {
         var (root, machine) = (Driver.PathOf(parts.Settings.CgroupRoot), NodeRoomReader.MemoryInfo());
-        var usage = NodeUsage.Read(parts.Cgroups, root, parts.MemoryBytes);
+        var usage = NodeUsage.Read(parts.Cgroups, root, parts.MemoryBytes - parts.Cgroups.HugePages.Bytes.Values.Sum());
         var cgroup = _kernel.OfCgroup("/" + root.Trim('/')) ?? new Counters(0, 0, 0, 0, 0, 0);
         return cgroup with
         {

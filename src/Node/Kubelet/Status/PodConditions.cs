@@ -30,7 +30,6 @@ public static class PodConditions
         var previous = inputs.Previous?.Conditions ?? [];
         PodCondition Make(string type, PodVerdict verdict) =>
             verdict.ToCondition(inputs.Pod, type, previous.FirstOrDefault(c => c.Type == type), inputs.Now);
-        var sandboxUp = inputs.Runtime.Sandbox is { Ready: true } sandbox && (sandbox.HostNetwork || sandbox.Addresses.Count > 0);
         var initialized = PodVerdict.OfInit(inputs.Pod, phase, init, main);
         var wasInitialized = previous.Any(c => c is { Type: Initialized, Status: "True" });
         var own = new List<PodCondition>();
@@ -40,7 +39,7 @@ public static class PodConditions
             own.Add(Make(ResizeInProgress, new(true, inputs.ResizeProblem is null ? null : "Error", inputs.ResizeProblem)));
         if (inputs.Failure is { IsDisruption: true } eviction)
             own.Add(Make(DisruptionTarget.Type, new(true, DisruptionTarget.ByKubelet, eviction.DisruptionMessage)));
-        own.Add(Make(ReadyToStartContainers, new(sandboxUp && !inputs.Terminated)));
+        own.Add(Make(ReadyToStartContainers, OfSandbox(inputs)));
         own.Add(Make(Initialized, wasInitialized && !initialized.Status ? new(true) : initialized));
         own.Add(Make(Ready, PodVerdict.OfReadiness(inputs.Pod, containersReady, inputs.Pod.Status?.Conditions ?? previous)));
         own.Add(Make(ContainersReady, containersReady));
@@ -51,6 +50,17 @@ public static class PodConditions
             .Where(c => !OfResizing.Contains(c.Type) && own.TrueForAll(o => o.Type != c.Type));
         return [.. ofOthers, .. own];
     }
+
+    private static PodVerdict OfSandbox(PodStatusInputs inputs) => inputs.Runtime.Sandbox switch
+    {
+        null when inputs.Terminated =>
+            PodVerdict.OfLostSandbox(inputs.Previous?.Conditions?.FirstOrDefault(c => c.Type == ReadyToStartContainers)),
+        null => PodVerdict.NoSandbox,
+        { Ready: false } => PodVerdict.StoppedSandbox,
+        _ when inputs.Terminated => PodVerdict.StoppedSandbox,
+        { HostNetwork: false, Addresses.Count: 0 } => PodVerdict.NoSandbox with { Message = "pod sandbox has no IP address" },
+        _ => new(true),
+    };
 
     private static PodVerdict OfRestartingAll(PodStatusInputs inputs, string phase) => phase switch
     {

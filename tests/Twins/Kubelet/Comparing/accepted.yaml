@@ -7,6 +7,7 @@
 - {name: resources-from-cgroup, case: pod-level-resources, field: 'look2\.resources', except: 'requests: \{cpu: \d+m'}
 - {name: resources-from-cgroup, case: requests-and-limits, field: 'look3\.resources', except: 'limits: \{.*?\}|cpu: \d+m'}
 - {name: resources-from-cgroup, case: oom-never|message-after-oom, field: 'look\d\.resources', except: 'limits: \{.*?\}, '}
+- {name: resources-from-cgroup, case: process-limited, field: 'look1\.resources', except: 'limits: \{.*?\}, |cpu: \d+m, '}
 - {name: resources-from-cgroup, case: 'resize.*', field: 'look1\.resources', except: 'memory: \d+Mi\}\}$'}
 - {name: resources-from-cgroup, case: 'resize.*', field: 'event Normal ResizeCompleted .*"40Mi".*', ours: absent}
 

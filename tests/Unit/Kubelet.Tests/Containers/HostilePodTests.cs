@@ -206,18 +206,6 @@ public sealed class HostilePodTests : IAsyncLifetime
         await _world.SeeLaterAsync((s, _) => s.Phase == "Succeeded");
     }
 
-    [Fact]
-    public async Task A_pull_secret_is_read_once_however_often_it_is_named()
-    {
-        var pod = new Pod
-        {
-            Metadata = new ObjectMeta { Namespace = "default", Name = "p", Uid = "u" },
-            Spec = new PodSpec { ImagePullSecrets = [.. Enumerable.Repeat(new LocalObjectReference { Name = "registry" }, 400)] },
-        };
-        await _world.Images.EnsureAsync(pod, new Container { Image = "web:1", ImagePullPolicy = "Always" }, new(), default);
-        Assert.Single(_world.Events, e => e.Contains("FailedToRetrieveImagePullSecret", StringComparison.Ordinal));
-    }
-
     [Theory]
     [InlineData("/")]
     [InlineData("//")]

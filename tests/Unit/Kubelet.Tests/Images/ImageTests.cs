@@ -160,8 +160,9 @@ public sealed class ImageTests
         await using var world = new WorkerWorld();
         var secrets = Enumerable.Range(0, 1000).Select(i => new LocalObjectReference { Name = $"missing-{i}" });
         var pod = Samples.Pod().With(s => s with { ImagePullSecrets = [.. secrets] });
+        world.Runtime.PullError = "denied";
 
-        await world.Images.EnsureAsync(pod, new Container { Image = "web:1" }, new(), default);
+        await Assert.ThrowsAsync<StartException>(() => world.Images.EnsureAsync(pod, new Container { Image = "web:1" }, new(), default));
 
         var missing = world.Events.Single(e => e.Contains("(missing-", StringComparison.Ordinal));
         Assert.Equal(PullSecrets.MaxSecrets, missing.Split(", ").Length);

@@ -6,16 +6,20 @@ namespace MiniKube.Kubelet.Tests.Images;
 public sealed class PullReportTests
 {
     [Fact]
-    public async Task A_missing_pull_secret_is_reported_although_the_node_has_the_image()
+    public async Task A_missing_pull_secret_is_reported_only_after_a_pull_has_failed()
     {
+        const string Report = "Warning FailedToRetrieveImagePullSecret: Unable to retrieve some image pull secrets (login); "
+            + "attempting to pull the image may not succeed.";
         await using var world = new WorkerWorld();
-        var pod = Pod().With(s => s with { ImagePullSecrets = [new() { Name = "login" }] });
+        var pod = Pod().With(s => s with { ImagePullSecrets = [new() { Name = "login" }, new() { Name = "login" }] });
+        world.Runtime.SilentPull.SetException(new RuntimeException("Unknown", "denied"));
 
         await world.Images.EnsureAsync(pod, Container("main"), new(), CancellationToken.None);
+        Assert.False(world.HasEvent(Report));
 
-        Assert.True(world.HasEvent("Warning FailedToRetrieveImagePullSecret: Unable to retrieve some image pull secrets (login); "
-            + "attempting to pull the image may not succeed."));
-        Assert.Empty(world.Runtime.CallsSoFar);
+        await Assert.ThrowsAsync<StartException>(
+            () => world.Images.EnsureAsync(pod, Container("main", "silent.example/app:1"), new(), CancellationToken.None));
+        Assert.True(world.HasEvent(Report));
     }
 
     [Theory]

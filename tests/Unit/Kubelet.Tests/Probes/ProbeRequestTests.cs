@@ -98,8 +98,7 @@ public sealed class ProbeRequestTests : IProber, IDisposable
 
     [Fact]
     public async Task An_unknown_port_name_is_an_error() =>
-        Assert.Equal(ProbeOutcome.Unknown("strconv.Atoi: parsing \"none\": invalid syntax"),
-            await ProbeAsync(new HTTPGetAction { Port = new("none") }));
+        Assert.Equal(ProbeOutcome.Unknown("port \"none\" not found"), await ProbeAsync(new HTTPGetAction { Port = new("none") }));
 
     [Fact]
     public async Task The_time_that_a_probe_takes_does_not_lengthen_its_period()

@@ -111,13 +111,13 @@ public sealed class VolumeTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Directory", "nope", "is not a directory")]
-    [InlineData("File", "", "is not a file")]
-    [InlineData("Socket", "", "is not a socket file")]
+    [InlineData("Directory", "nope", "nope\" does not exist")]
+    [InlineData("File", "", "is not a file, it's a Directory")]
+    [InlineData("Socket", "", "is not a socket file, it's a Directory")]
     public void Host_paths_are_checked(string type, string name, string problem)
     {
         var error = Assert.Throws<VolumeException>(() => HostPathType.Check(Path.Combine(_folder, name), type));
-        Assert.StartsWith("hostPath type check failed: ", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith("hostPath type check failed", error.Message, StringComparison.Ordinal);
         Assert.EndsWith(problem, error.Message, StringComparison.Ordinal);
     }
 

@@ -57,7 +57,16 @@ public sealed class HostPathType(StandardPaths? standard = null) : IVolumeType
             "BlockDevice" => (InodeKind.BlockDevice, "a block device"),
             _ => throw new VolumeException($"{type} is an invalid volume type"),
         };
-        return KindOf(path) == wanted ? path : throw new VolumeException($"hostPath type check failed: {path} is not {name}");
+        var found = KindOf(path);
+        if (found == wanted) return path;
+        var unknown = $"hostPath type check failed, {path} is not {name}, unable to determine its type";
+        throw new VolumeException(found switch
+        {
+            null => $"{unknown}: path \"{path}\" does not exist",
+            InodeKind.Other => $"{unknown}: only recognise file, directory, socket, block device and character device",
+            InodeKind.Folder => $"hostPath type check failed: {path} is not {name}, it's a Directory",
+            _ => $"hostPath type check failed: {path} is not {name}, it's a {found}",
+        });
     }
 
     /// <returns>Null if there is no such path.</returns>
