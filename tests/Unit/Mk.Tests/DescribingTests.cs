@@ -62,7 +62,7 @@ public sealed class DescribingTests
                 Image:      mk-web:1
                 Port:       80/TCP
                 Host Port:  0/TCP
-                Liveness:   http-get http://:http/ delay=0s timeout=1s period=3s #success=1 #failure=3
+                Liveness:   http-get http://:http/ delay=0s timeout=1s period=3s successThreshold=1 failureThreshold=3
                 Environment:
                   KEY:   <set to the key 'k' in secret 's'>  Optional: false
                 Mounts:  <none>

@@ -57,6 +57,7 @@ public sealed class Connection
     private readonly Option<string?> _certificate = new("--client-certificate") { Hidden = true };
     private readonly Option<string?> _key = new("--client-key") { Hidden = true };
     private readonly Option<string?> _serverName = new("--tls-server-name") { Hidden = true };
+    private readonly Option<string?> _proxy = new("--proxy-url") { Hidden = true };
     private readonly Option<string?> _username = new("--username") { Hidden = true };
     private readonly Option<string?> _password = new("--password") { Hidden = true };
 
@@ -66,7 +67,7 @@ public sealed class Connection
         Option[] options =
         [
             _kubeconfig, _context, _ns, _server, _token, _user, _groups, _timeout, _insecure, _verbosity,
-            _clusterName, _userName, _uid, _authority, _certificate, _key, _serverName, _username, _password,
+            _clusterName, _userName, _uid, _authority, _certificate, _key, _serverName, _proxy, _username, _password,
         ];
 
         // A verb's own option takes precedence, such as --user of `create rolebinding`.
@@ -111,6 +112,7 @@ public sealed class Connection
             {
                 Server = Given(_server),
                 TlsServerName = Given(_serverName),
+                ProxyUrl = Given(_proxy),
                 CertificateAuthority = Given(_authority),
                 InsecureSkipTlsVerify = result.GetValue(_insecure),
             },

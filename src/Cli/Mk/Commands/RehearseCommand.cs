@@ -108,7 +108,7 @@ internal sealed class RehearseCommand(TimeProvider time)
         await Console.Out.WriteLineAsync($"Reports: {RehearsalText.Listed(files.Write(report, result.GetValue(_accept)))}",
             CancellationToken.None);
         if (failure is not null) throw new CommandException(failure);
-        if (kept is not null) await kept.StartAsync(cancellationToken);
+        if (kept is not null) await kept.StartAsync(copy.Release, cancellationToken);
         return report.Fails ? 1 : 0;
     }
 

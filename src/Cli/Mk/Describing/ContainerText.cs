@@ -108,7 +108,8 @@ internal static partial class ContainerText
             _ => "unknown",
         };
         var times = $"delay={probe.InitialDelaySeconds ?? 0}s timeout={probe.TimeoutSeconds ?? 1}s period={probe.PeriodSeconds ?? 10}s";
-        text.Add(2, $"{title}:\t{action} {times} #success={probe.SuccessThreshold ?? 1} #failure={probe.FailureThreshold ?? 3}");
+        var thresholds = $"successThreshold={probe.SuccessThreshold ?? 1} failureThreshold={probe.FailureThreshold ?? 3}";
+        text.Add(2, $"{title}:\t{action} {times} {thresholds}");
     }
 
     private static string Url(HTTPGetAction http)

@@ -65,13 +65,17 @@ internal static class WorkloadDescription
     {
         var spec = set.Spec ?? new();
         var rolling = spec.UpdateStrategy?.RollingUpdate;
+        var kept = spec.PersistentVolumeClaimRetentionPolicy;
         var text = Head(set)
             .Fields(0, ("CreationTimestamp", Pieces.Moment(set.Metadata?.CreationTimestamp)), ("Selector", Selected(spec.Selector)))
             .Labels(set.Labels)
             .Annotations(set.Annotations)
+            .Fields(0, ("Service Name", spec.ServiceName is "" ? null : spec.ServiceName))
+            .Fields(0, ("Pod Management Policy", spec.PodManagementPolicy))
             .Fields(0, ("Replicas", $"{spec.Replicas} desired | {set.Status?.Replicas ?? 0} total"),
                 ("Update Strategy", spec.UpdateStrategy?.Type))
             .Fields(1, ("Partition", rolling?.Partition), ("MaxUnavailable", rolling?.MaxUnavailable))
+            .Section("Persistent Volume Claim Retention Policy", ("WhenDeleted", kept?.WhenDeleted), ("WhenScaled", kept?.WhenScaled))
             .Fields(0, ("Pods Status", Phases(pods)));
         text.Add(0, "Pod Template:").Template(spec.Template);
         return text.ClaimTemplates(spec.VolumeClaimTemplates ?? []);

@@ -31,8 +31,10 @@ public sealed class ResourceCatalog
     /// <exception cref="CommandException">The server has no such resource; in kubectl's words.</exception>
     public ResourceType Resolve(string word)
     {
-        var name = word.Split('.')[0];
-        var type = Find(word) ?? throw new CommandException($"the server doesn't have a resource type \"{name}\"\n{_hint}".TrimEnd());
+        var name = word.Split('.', 2) is [var resource, [_, ..] group]
+            ? $"\"{resource}\" in group \"{group}\""
+            : $"\"{word.TrimEnd('.')}\"";
+        var type = Find(word) ?? throw new CommandException($"the server doesn't have a resource type {name}\n{_hint}".TrimEnd());
         if (word == type.Plural || word == type.Singular || !type.ShortNames.Contains(word) || !_warned.Add(word)) return type;
         foreach (var other in All.Where(r => r.ShortNames.Contains(word)).Select(r => r.GroupResource).Except([type.GroupResource]))
             Console.Error.WriteLine($"Warning: short name \"{word}\" could also match lower priority resource {other}");

@@ -69,7 +69,7 @@ internal sealed class CopyCluster : IAsyncDisposable
     }
 
     /// <summary>The release whose decisions the scheduler and the controllers make.</summary>
-    public string Release { get; set; } = KubernetesVersion.Release;
+    public required string Release { get; init; }
 
     public required CopyStore Store { get; init; }
 
@@ -82,7 +82,7 @@ internal sealed class CopyCluster : IAsyncDisposable
 
     /// <summary>Returns when the nodes have been taken over. The scheduler and the controllers do not run yet.</summary>
     public static async Task<CopyCluster> StartAsync(IEnumerable<string> objects, string folder, ILoggerFactory logs,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken, string release = KubernetesVersion.Release)
     {
         CopyStore? store = null;
         CopyAdmission? admission = null;
@@ -95,7 +95,7 @@ internal sealed class CopyCluster : IAsyncDisposable
             ApiServerFlags =
             [
                 "--disable-admission-plugins=ServiceAccount,MutatingAdmissionWebhook,ValidatingAdmissionWebhook",
-                "--history-retention=0s", "--etcd-compaction-interval=15s",
+                "--history-retention=0s", "--etcd-compaction-interval=15s", $"--emulated-version={release}",
             ],
             Admission = server => admission = new CopyAdmission(server),
             Filter = new Stage("rehearsal",
@@ -104,7 +104,7 @@ internal sealed class CopyCluster : IAsyncDisposable
                 .PutAsync(new CopyLoader(storage, TimeProvider.System.GetUtcNow()).Load(objects), stop),
         };
         var hosted = await HostedCluster.StartAsync(settings, new ClusterPaths(folder), ClusterPorts.Free(), logs, cancellationToken);
-        var cluster = new CopyCluster(hosted, logs) { Store = store!, Admission = admission! };
+        var cluster = new CopyCluster(hosted, logs) { Store = store!, Admission = admission!, Release = release };
         cluster.Simulator.Rules.Add(new PodRuleSpec(ObjectAdapter.With(null, ObjectAdapter.KeepRunning, "true")));
         var options = ClusterSimulation.Options(0, hosted.Paths, controllers: null) with
         {

@@ -3,6 +3,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Machinery.Hosting.Release;
 using MiniKube.Machinery.Portability;
 using MiniKube.Testing.Host.Serving;
 
@@ -30,8 +31,7 @@ internal static class RehearseCommand
         try
         {
             await using var cluster = await CopyCluster.StartAsync(Lines(input, request.Objects), Path.Combine(folder.Path, "copy"),
-                new ClusterLog(), stop.Token);
-            cluster.Release = request.Release ?? cluster.Release;
+                new ClusterLog(), stop.Token, request.Release ?? KubernetesVersion.Release);
             var running = new Rehearsal(cluster, request, Send).RunAsync([.. Lines(input, request.Changes)], stop.Token);
             var closed = Task.Factory.StartNew(input.ReadToEnd, CancellationToken.None, TaskCreationOptions.LongRunning,
                 TaskScheduler.Default);

@@ -163,3 +163,30 @@
   line: '\bscale\b'
   kinds: [output]
   remove: '(?m)^ *"?replicas"?: \d+,?\n'
+
+- reason: Its descriptions lack three settings of a StatefulSet, and name the thresholds of a probe differently.
+  before: 37
+  line: '\b(describe|history|undo)\b'
+  kinds: [output]
+  remove: '(?m)^(Service Name|Pod Management Policy|Persistent Volume Claim Retention Policy|  When(Deleted|Scaled)):.*\n|#(?=success|failure)|Threshold|(?<=:) +'
+
+- reason: Its run has other error texts, and prints the Service before the pod.
+  before: 37
+  line: '\brun\b'
+  kubectl: 'See .* run -h|Invalid image name|\bservice/|"?kind"?: "?Service|strconv.Atoi'
+  kinds: [output, error text]
+
+- reason: It does not name the group of an unknown resource.
+  before: 37
+  kinds: [error text]
+  remove: ' in group "[^"]*"'
+
+- reason: It breaks the line before the name of an object that it could not apply.
+  before: 37
+  kinds: [error text]
+  remove: '(?<=Kind=\w+")(, |\n)'
+
+- reason: It ignores --label-columns beside custom columns.
+  before: 37
+  mk: '--label-columns option cannot be used'
+  kinds: [exit code, output, error text]

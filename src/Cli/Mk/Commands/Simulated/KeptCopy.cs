@@ -37,11 +37,13 @@ internal sealed class KeptCopy : IDisposable
     /// <summary>The file that the host of the rehearsal writes.</summary>
     public string Seed => Path.Combine(_scratch.FullName, RehearsalRequest.SeedFile);
 
-    public async Task StartAsync(CancellationToken cancellationToken)
+    /// <param name="release">The release of Kubernetes to emulate.</param>
+    public async Task StartAsync(string release, CancellationToken cancellationToken)
     {
+        var settings = Settings with { ApiServerFlags = [.. Settings.ApiServerFlags, $"--emulated-version={release}"] };
         var up = new SimulatedUp(_kinds, _paths, null, Timeout, new Progress(TextWriter.Null, _time), _time);
         var cluster = await up.StartAsync(
-            spec => spec with { Nodes = 0, Simulation = Settings },
+            spec => spec with { Nodes = 0, Simulation = settings },
             () => File.Copy(Seed, Path.Combine(_paths.Root, RehearsalRequest.SeedFile)), cancellationToken);
         var (mk, state) = (Installation.Command, SimulatedHints.StateFlag(_paths));
         (string, string)[] lines =

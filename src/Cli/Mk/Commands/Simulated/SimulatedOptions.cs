@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Features;
 using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.Cli.Mk.Commands.Simulated;
@@ -12,6 +13,7 @@ namespace MiniKube.Cli.Mk.Commands.Simulated;
 internal sealed class SimulatedOptions(ComponentOptions components)
 {
     public const string Flag = ClusterChoice.SimulatedFlag;
+    private const string EmulationFlag = "--emulated-version";
     private const string None = ListChange.None;
 
     private readonly Option<bool?> _simulated = new(Flag)
@@ -41,7 +43,7 @@ internal sealed class SimulatedOptions(ComponentOptions components)
         HelpName = "GPUS",
     };
 
-    private readonly Option<string?> _emulated = new("--emulated-version")
+    private readonly Option<string?> _emulated = new(EmulationFlag)
     {
         Description = $"with {Flag}: the release of Kubernetes whose feature gates and kinds the cluster has: "
             + $"{KubernetesVersion.Previous} or {KubernetesVersion.Release} (default)",
@@ -55,6 +57,13 @@ internal sealed class SimulatedOptions(ComponentOptions components)
         [components.Of(ProcessKind.ApiServer), components.Of(ProcessKind.Scheduler), components.Of(ProcessKind.ControllerManager)];
 
     private Option[] Settings => [_controllers, _noScheduler, _certManager, _pool, _gpus, _emulated];
+
+    /// <summary>The earlier release that the cluster emulates, or null.</summary>
+    public static Version? EmulationOf(SimulationSpec spec) =>
+        spec.ApiServerFlags.LastOrDefault(flag => flag.StartsWith($"{EmulationFlag}=", StringComparison.Ordinal)) is { } given
+        && FeatureSet.ParseRelease(given.Split('=', 2)[1]) == KubernetesVersion.Previous
+            ? KubernetesVersion.Previous
+            : null;
 
     /// <exception cref="CommandException">One of the settings is given.</exception>
     public void RequireUnused(ParseResult result)

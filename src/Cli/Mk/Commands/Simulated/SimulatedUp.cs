@@ -5,6 +5,7 @@ using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Hosting.Files;
+using MiniKube.Machinery.Hosting.Release;
 
 namespace MiniKube.Cli.Mk.Commands.Simulated;
 
@@ -19,6 +20,8 @@ internal sealed class SimulatedUp(KindTable kinds, ClusterPaths paths, int? cons
     public async Task RunAsync(Func<ClusterSpec, ClusterSpec> change, CancellationToken cancellationToken)
     {
         var cluster = await StartAsync(change, prepare: null, cancellationToken);
+        if (SimulatedOptions.EmulationOf(cluster.Spec.Simulation!) is { } release)
+            progress.Line("!", "Kubernetes", $"emulates {release}, until you give --emulated-version {KubernetesVersion.Release}");
 
         // Whoever sets KUBECONFIG does not read ~/.kube/config here, and other shells must keep their current context.
         var context = Environment.GetEnvironmentVariable("KUBECONFIG") is { Length: > 0 }

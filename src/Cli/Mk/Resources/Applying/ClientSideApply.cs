@@ -127,7 +127,7 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
     private static string Describe(ObjectAddress address)
     {
         var (type, version) = (address.Type, $"{address.Type.Group}/{address.Type.Version}");
-        return $"Resource: \"{version}, Resource={type.Plural}\", GroupVersionKind: \"{version}, Kind={type.Kind}\"\n"
+        return $"Resource: \"{version}, Resource={type.Plural}\", GroupVersionKind: \"{version}, Kind={type.Kind}\", "
             + $"Name: \"{address.Name}\", Namespace: \"{(type.Namespaced ? address.Namespace : "")}\"";
     }
 

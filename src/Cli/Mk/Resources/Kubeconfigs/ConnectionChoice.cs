@@ -75,6 +75,7 @@ public sealed record ConnectionChoice
     {
         if (Cluster.Server is not null) cluster = cluster with { Server = Cluster.Server, TlsServerName = null };
         if (Cluster.TlsServerName is not null) cluster = cluster with { TlsServerName = Cluster.TlsServerName };
+        if (Cluster.ProxyUrl is not null) cluster = cluster with { ProxyUrl = Cluster.ProxyUrl };
         return Cluster is { InsecureSkipTlsVerify: not true, CertificateAuthority: null } ? cluster : cluster with
         {
             InsecureSkipTlsVerify = Cluster.InsecureSkipTlsVerify,
@@ -105,7 +106,7 @@ public sealed record ConnectionChoice
         !IsSet(cluster.Server) ? $"no server found for cluster \"{name}\""
         : IsSet(cluster.ProxyUrl)
             && !(Uri.TryCreate(cluster.ProxyUrl, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" or "socks5")
-            ? $"invalid 'proxy-url' for cluster \"{name}\": the scheme must be http, https, or socks5"
+            ? $"invalid 'proxy-url' for cluster \"{name}\": must be a valid URL with the scheme http, https, or socks5"
         : null;
 
     private static string? Problem(KubeConfigUser user, string name, KubeConfigCluster cluster) =>

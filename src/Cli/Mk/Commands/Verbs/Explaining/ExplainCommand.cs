@@ -14,6 +14,9 @@ internal sealed partial class ExplainCommand
     private readonly Argument<string[]> _words = Words.Argument("RESOURCE", "TYPE[.FIELD...], such as pod.spec.containers");
     private readonly Option<bool> _recursive =
         new("--recursive", "-R") { Description = "list the fields of all levels, without descriptions" };
+    private readonly Option<int> _maxDepth =
+        new("--max-depth") { Description = "with --recursive: how many levels to list (0 lists all)", HelpName = "LEVELS" };
+
     private readonly Option<string?> _version =
         new("--api-version") { Description = "explain this version of the resource, such as apps/v1", HelpName = "GROUP/VERSION" };
     private readonly Option<string> _output = new("--output", "-o")
@@ -28,7 +31,7 @@ internal sealed partial class ExplainCommand
         var explain = new ExplainCommand();
         var command = new Command("explain", "Get documentation for a resource")
         {
-            explain._words, explain._recursive, explain._version, explain._output,
+            explain._words, explain._recursive, explain._maxDepth, explain._version, explain._output,
         };
         return new Connection().Verb(command, explain.RunAsync);
     }
@@ -43,6 +46,9 @@ internal sealed partial class ExplainCommand
             _ => throw new CommandException(
                 "You must specify the type of resource to explain. Use \"mk api-resources\" for a complete list of supported resources."),
         };
+        var (isRecursive, maxDepth) = (arguments.GetValue(_recursive), arguments.GetValue(_maxDepth));
+        if (maxDepth > 0 && !isRecursive) throw new CommandException("--max-depth requires --recursive");
+        if (maxDepth < 0) throw new CommandException("--max-depth must be non-negative");
         var wanted = arguments.GetValue(_version) ?? "";
         var (type, fields) = Resolve(word, await ResourceCatalog.ReadAsync(session, cancellationToken), mayNameGroup: wanted.Length == 0);
         var (group, version) = wanted.Split('/') switch
@@ -61,7 +67,7 @@ internal sealed partial class ExplainCommand
         var document = new OpenApiDocument(await session.GetAsync($"/openapi/v3/{root}", cancellationToken));
         var kind = document.KindOf($"/{root}", type.Plural) ?? throw new CommandException($"GVR ({resource}) not found in OpenAPI schema");
         await Console.Out.WriteAsync(Explanation.Heading(kind), CancellationToken.None);
-        await Console.Out.WriteAsync(new Explanation(document, arguments.GetValue(_recursive)).Of(kind, fields), CancellationToken.None);
+        await Console.Out.WriteAsync(new Explanation(document, isRecursive, maxDepth).Of(kind, fields), CancellationToken.None);
         return 0;
     }
 

@@ -7,7 +7,8 @@ namespace MiniKube.Cli.Mk.Commands.Verbs.Explaining;
 
 /// <summary>The text of <c>mk explain</c>, in kubectl's format <c>plaintext</c>. Pure.</summary>
 /// <param name="isRecursive">Lists the fields of all levels, without their descriptions.</param>
-internal sealed class Explanation(OpenApiDocument document, bool isRecursive)
+/// <param name="maxDepth">The last level that is listed; 0 for no limit.</param>
+internal sealed class Explanation(OpenApiDocument document, bool isRecursive, int maxDepth)
 {
     private const int Width = 80;
     private const int MaxListedValues = 4;
@@ -56,6 +57,7 @@ internal sealed class Explanation(OpenApiDocument document, bool isRecursive)
                 if (value is not JsonObject field) continue;
                 var required = (part["required"] as JsonArray ?? []).Any(r => $"{r}" == name) ? " -required-" : "";
                 yield return $"{indent}{name}\t<{TypeOf(field)}>{required}\n{FirstValues(field, indent)}";
+                if (level == maxDepth) continue;
                 yield return isRecursive
                     ? string.Concat(Fields(field, level + 1, entered))
                     : $"{Paragraph($"{field["description"]}" is [_, ..] text ? text : "<no description>", 4)}{Links(field, 4, 6)}\n";

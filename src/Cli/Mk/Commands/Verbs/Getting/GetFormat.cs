@@ -42,6 +42,9 @@ internal sealed class GetFormat(TimeProvider time)
     {
         if (arguments.GetValue(_showLabels) && !IsTable(arguments))
             throw new CommandException($"--show-labels option cannot be used with {arguments.GetValue(_output)} printer");
+        var hasLabelColumns = CommaLists.Split(arguments.GetValue(_labelColumns)).Any();
+        if (hasLabelColumns && arguments.GetValue(_output)?.StartsWith("custom-columns", StringComparison.Ordinal) == true)
+            throw new CommandException($"--label-columns option cannot be used with {arguments.GetValue(_output)} printer");
         OutputOption.RequireKnown(arguments.GetValue(_output), hasTables: true);
     }
 

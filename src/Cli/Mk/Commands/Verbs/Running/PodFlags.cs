@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Commands.Verbs.Creating;
 using MiniKube.Cli.Mk.Parsing;
@@ -45,16 +46,18 @@ internal sealed class PodFlags
     public JsonObject Build(ParseResult arguments, Words words)
     {
         var image = Words.Required(arguments, _image);
-        if (words.Before is not [var name, ..]) throw Words.Mistake(arguments, "NAME is required for run");
+        if (words.Before is not [var name, ..]) throw new CommandException("NAME is required for run");
         if (image.Length == 0) throw new CommandException("--image is required");
-        if (!ImageName.IsValid(image)) throw new CommandException($"Invalid image name \"{image}\": invalid reference format");
+        if (!ImageName.IsValid(image)) throw new CommandException($"invalid image name \"{image}\": invalid reference format");
         if (arguments.GetValue(_tty) && !arguments.GetValue(Stdin))
-            throw Words.Mistake(arguments, "-i/--stdin is required for containers with -t/--tty=true");
+            throw new CommandException("-i/--stdin is required for containers with -t/--tty=true");
         var restart = arguments.GetValue(_restart) is [_, ..] policy ? policy : "Always";
-        if (!RestartPolicies.Contains(restart)) throw Words.Mistake(arguments, $"invalid restart policy: {restart}");
-
+        if (!RestartPolicies.Contains(restart))
+            throw new CommandException($"invalid restart policy: {restart}, valid values are: {string.Join(", ", RestartPolicies)}");
         if (arguments.GetValue(_pull) is [_, ..] pull && !PullPolicies.Contains(pull))
-            throw Words.Mistake(arguments, $"invalid image pull policy: {pull}");
+            throw new CommandException($"invalid image pull policy: {pull}, valid values are: {string.Join(", ", PullPolicies)}");
+        if (arguments.GetValue(Port) is [_, ..] port && !int.TryParse(port, CultureInfo.InvariantCulture, out _))
+            throw new CommandException("--port must be a number");
         if (name.Length == 0) throw new CommandException("Parameter: name is required");
         var item = Generator.Object("v1", "Pod", name);
         item["metadata"]!["labels"] = Labels(arguments, name).ToJson();

@@ -42,7 +42,7 @@ internal sealed class RunCommand(TimeProvider time)
         var item = _overrides.Apply(arguments, _pod.Build(arguments, words), Pods);
         var attaches = arguments.GetResult(_attach) is { Implicit: false } ? arguments.GetValue(_attach) : arguments.GetValue(_pod.Stdin);
         var timeout = _timeout.Read(arguments);
-        if (Mistake(arguments, attaches, timeout) is { } mistake) throw Words.Mistake(arguments, mistake);
+        if (Mistake(arguments, attaches, timeout) is { } mistake) throw new CommandException(mistake);
 
         var outcome = "created" + _write.DryRun.Suffix(arguments);
         var pod = await _write.CreateAsync(session, arguments, Pods, item, cancellationToken);
@@ -55,16 +55,14 @@ internal sealed class RunCommand(TimeProvider time)
                 await failures.TryAsync(async () =>
                 {
                     var service = _pod.Service(arguments, words.Before[0]);
-                    service = await _write.CreateAsync(session, arguments, Services, service, cancellationToken);
-                    created.Add((Services, service));
-                    await _write.PrintAsync(arguments, Services, service, outcome);
+                    created.Add((Services, await _write.CreateAsync(session, arguments, Services, service, cancellationToken)));
                 });
             }
 
             var exitCode = await failures.ReportAsync();
             if (!attaches)
             {
-                await _write.PrintAsync(arguments, Pods, pod, outcome);
+                foreach (var (type, made) in created) await _write.PrintAsync(arguments, type, made, outcome);
                 return exitCode;
             }
 
