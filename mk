@@ -104,6 +104,7 @@ case "${1:-}" in
   simulate) run_tool Simulation Simulation.Tests/release/MiniKube.Simulation.Tests "${@:2}" ;;
   fuzz) run_tool Fuzzing Fuzzing.Tests/release/MiniKube.Fuzzing.Tests "${@:2}" ;;
   compare)
+    [ "${2:-}" != all ] || exec "$here/tests/Twins/record-all" "${@:3}"
     case "${2:-}" in scheduler | controllers | kubelet) build ;; esac
     case "${2:-}" in scheduler | controllers | kubelet | release) run_tool Twins Twins.Tests/release/MiniKube.Twins.Tests "${@:2}" ;; esac
     run_tool Integration Integration.Tests/release/MiniKube.Integration.Tests "${@:2}"

@@ -39,13 +39,6 @@
   minikube: The type is LeastAllocated, the name is default-scheduler, and a plugin that runs is always prepared.
   gains: Whoever has such a configuration. The scheduler starts, and does what the file says.
 - component: scheduler
-  name: device-search
-  kubernetes: >-
-    A device that a taint or a constraint rules out still uses up its shared counters for the rest of the search. In a request for several devices,
-    `distinctAttribute` compares each only with the one picked last.
-  minikube: Only chosen devices use counters, and all of them are compared.
-  gains: Whoever runs pods on partitions of a GPU, or asks for distinct devices. A pod gets the partitions that are free, and no two with the same value.
-- component: scheduler
   name: negative-namespace-selectors
   kubernetes: In a pod's own affinity terms, a `namespaceSelector` that has only `NotIn` and `DoesNotExist` selects every namespace.
   minikube: It selects the namespaces that match.
@@ -60,9 +53,9 @@
 - component: scheduler
   name: changing-pools
   kubernetes: >-
-    Each node judges a pool's generation and duplicate names by its own slices. An overdrawn counter blocks its whole pool, a shared device can be allocated whole
-    once its driver forbids sharing, and the step of a capacity is a whole number.
-  minikube: A pool is judged as a whole. A counter blocks only the devices that use it, a device with shares stays shared, and a step can be a fraction.
+    Each node judges a pool's generation and duplicate names by its own slices. An overdrawn counter blocks its whole pool, and a shared device can be allocated whole
+    once its driver forbids sharing.
+  minikube: A pool is judged as a whole. A counter blocks only the devices that use it, and a device with shares stays shared.
   gains: Whoever runs pods while a driver changes its devices. No device is given twice, and unaffected devices stay usable.
 - component: scheduler
   name: kept-reservations
@@ -91,10 +84,10 @@
   minikube: The pause doubles up to a minute, the status stays current, and the controller keeps trying.
   gains: Whoever raises a quota or repairs a webhook. The missing pods appear within a minute.
 - component: controllers
-  name: job-status-during-backoff
-  kubernetes: While a replacement waits for its back-off, a Job reports no active pods. If another pod is ready, the API server refuses that status, and the old one stays until the back-off ends. A Job whose final status is refused, as after it fails while suspended, never finishes.
-  minikube: The status counts the active pods during a back-off too, and is always one that the API server accepts.
-  gains: Whoever watches a Job or waits for its end. The counts are true, and the Job finishes.
+  name: refused-job-status
+  kubernetes: A Job whose final status is refused, as after it fails while suspended, never finishes.
+  minikube: The status is always one that the API server accepts.
+  gains: Whoever waits for the end of a Job.
 - component: controllers
   name: job-stopped-pods-skip-policy
   kubernetes: A pod that a Job stops itself, because it is suspended or scaled down, can match a `FailJob` rule. Whether it does depends on how soon the kubelet removes the pod, because a Job looks at its pods only a second after they change.

@@ -16,18 +16,20 @@ internal static partial class ReadReleaseCommand
     public static Task<int> RunAsync(string[] args)
     {
         var folder = new Argument<DirectoryInfo>("SOURCE") { Description = "The folder with the source of Kubernetes." };
+        var kubectl = new Argument<FileInfo>("KUBECTL") { Description = "The kubectl of that release." }.AcceptExistingOnly();
         var command = new Command("release", "Writes the facts of a release of Kubernetes, to which the tests hold MiniKube.")
         {
-            folder, new HelpOption(),
+            folder, kubectl, new HelpOption(),
         };
-        command.SetAction((flags, _) => CommandInputs.RunAsync(() => WriteAsync(new SourceTree(flags.GetRequiredValue(folder).FullName))));
+        command.SetAction((flags, _) => CommandInputs.RunAsync(() =>
+            WriteAsync(new SourceTree(flags.GetRequiredValue(folder).FullName), flags.GetRequiredValue(kubectl).FullName)));
         return command.Parse(args).InvokeAsync();
     }
 
-    private static async Task<int> WriteAsync(SourceTree source)
+    private static async Task<int> WriteAsync(SourceTree source, string kubectl)
     {
         var version = BinaryVersion().Match(source.Text("staging/src/k8s.io/component-base/version/base.go")).Groups[1].Value;
-        string[] facts = [$"version {version}", .. Facts(source).Order(StringComparer.Ordinal)];
+        string[] facts = [$"version {version}", .. Facts(source).Concat(KubectlFacts.Read(kubectl)).Order(StringComparer.Ordinal)];
         var gates = GateSource.Read(source);
 
         // The comments and our marks stay.

@@ -26,6 +26,11 @@ public sealed class ReleaseFactsTests
     [Fact]
     public void The_facts_are_those_of_our_version() => Assert.Equal($"version {KubernetesVersion.Release}", Facts[0]);
 
+    /// <summary>The library references no other project, so it cannot use the constant.</summary>
+    [Fact]
+    public void The_probes_of_the_library_name_our_version() => Assert.Contains($"\"kube-probe/{KubernetesVersion.Release}\"",
+        File.ReadAllText(Path.Combine(TwinFiles.Folder, "../../src/Testing/Library/Local/Readiness.cs")), StringComparison.Ordinal);
+
     [Fact]
     public void The_resources_are_those_of_Kubernetes()
     {
@@ -53,6 +58,10 @@ public sealed class ReleaseFactsTests
         AssertSame("role", roles.SelectMany(role =>
             ApiFacts.Grants(role.Name, role.Rules.Select(rule => JsonNode.Parse(ApiJson.Serialize(rule))!))));
     }
+
+    [Fact]
+    public void The_flags_that_mk_knows_of_are_those_of_kubectl() => AssertSame("kubectl",
+        KubectlFacts.OfList(File.ReadLines(Path.Combine(TwinFiles.Folder, "../../src/Cli/Mk/Commands/Handover/kubectl.txt"))));
 
     [Fact]
     public void Every_gate_that_is_on_by_default_has_a_mark() => AssertNone("Mark these gates in gates.txt:",
