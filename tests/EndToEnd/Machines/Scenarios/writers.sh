@@ -30,11 +30,16 @@ write_objects() { # machine
 has_grown() { [ "$(stat -c %s "$1")" -gt "$2" ]; } # file, earlier size
 
 # The writers go on, so what they have been told is copied before the stored data is read.
-check_writes() {
+check_objects() {
   local each
   for each in cluster/*.log; do eventually "${each#*/} has new acknowledgements" has_grown "$each" "$(stat -c %s "$each")"; done
   cat cluster/writes-*.log >cluster/writes
   check_kept writes api /api/v1/namespaces/default/configmaps
+}
+
+check_writes() {
+  local each
+  check_objects
   for each in 0 1 2; do
     cp "cluster/rows-$each.log" "cluster/rows-$each"
     check_kept "rows-$each" sql m1 $each --command 'SELECT name FROM kept'
