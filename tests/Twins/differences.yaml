@@ -178,7 +178,7 @@
 
 - component: kubelet
   name: current-statuses
-  kubernetes: A status or an event can be a minute late. A pod's status stands still while it stops, pulls an image or runs a hook, and a back-off shows only in the next round. The previous container is soon removed, with its log. A restart of a sidecar can go uncounted if the sandbox dies.
+  kubernetes: A status or an event can be a minute late. A pod's status stands still while it stops, pulls an image or runs a hook, and a back-off shows only in the next round. The previous container is soon removed, with its log. A restart of an init container or a sidecar can go uncounted if the sandbox dies.
   minikube: Each change is reported and acted on at once, and the previous container stays.
   gains: Whoever debugs a pod. `get` and `describe` show what is true now, and `logs --previous` works during a back-off.
 - component: kubelet

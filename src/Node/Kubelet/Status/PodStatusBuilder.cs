@@ -9,6 +9,7 @@ public static class PodStatusBuilder
     public static PodStatus Build(PodStatusInputs inputs)
     {
         var pod = inputs.Pod;
+        if (IsRefused(inputs) && inputs is { Pod.IsBeingDeleted: true, Previous: { Phase: PodPhase.Failed } refused }) return refused;
         if (IsRefused(inputs)) return StatusSize.Limit(Summary(inputs, PodPhase.Failed), inputs.OnShortened);
         var init = WithDeviceHealth(inputs, ContainerStatuses.OfInit(inputs), pod.Spec?.InitContainers);
         var main = WithDeviceHealth(inputs, ContainerStatuses.OfMain(inputs), pod.Spec?.Containers);
@@ -110,7 +111,7 @@ public static class PodStatusBuilder
     }
 
     private static bool IsRefused(PodStatusInputs inputs) =>
-        inputs is { Failure: not null, HoldsResources: false, Pod.IsBeingDeleted: false }
+        inputs is { Failure: not null, HoldsResources: false }
         && inputs.Runtime.Containers.Count == 0 && inputs.Previous?.ContainerStatuses is not { Count: > 0 };
 
     // Unlike Kubernetes, only a pod that has ended keeps its last address. Another pod can get it, and Services and policies would

@@ -101,5 +101,6 @@
 
 - {name: node-name-in-hosts, case: names-host, field: "journal: (NODEIP\tNODE)?"}
 
-# The sandbox dies while the original has not yet reported the sidecar's restart.
+# The sandbox dies while the original has not yet reported the restart of an init container or a sidecar.
+- {name: current-statuses, case: seed-301, field: 'look2\.initContainerStatuses(\[i\]\.lastState|\[k\]\.restartCount)'}
 - {name: current-statuses, case: seed-228, field: 'look2\.initContainerStatuses\[k\]\.(lastState|restartCount)'}

@@ -123,6 +123,17 @@ public sealed class EndedPodTests
     }
 
     [Fact]
+    public void A_refused_pod_keeps_its_status_when_it_is_deleted()
+    {
+        var inputs = Inputs(Pod(Main), PodRuntimeState.Empty) with { Failure = new("OutOfcpu", "no"), Terminated = true };
+        var refused = PodStatusBuilder.Build(inputs);
+
+        var status = PodStatusBuilder.Build(inputs with { Pod = Deleted(inputs.Pod), Previous = refused });
+
+        Assert.Null(StatusPatch.Between(inputs.Pod with { Status = refused }, status));
+    }
+
+    [Fact]
     public void The_containers_share_12_KiB_for_their_termination_messages()
     {
         Container[] four = [Container("a"), Container("b"), Container("c"), Container("d")];
