@@ -69,6 +69,6 @@ internal static class DnsProcess
     {
         await watcher.WaitForSyncAsync(cancellationToken);
         log.Synced(watcher.Records.Count);
-        await file.RunAsync(servers, $"{ClusterRecords.LoopCheck}.{watcher.Records.Domain}", cancellationToken);
+        await file.RunAsync(servers, cancellationToken);
     }
 }

@@ -10,6 +10,7 @@ public sealed class ClusterRecordsTests
     [InlineData("kubernetes.default.svc.cluster.local", RecordType.AAAA, "NoError")]
     [InlineData("_https._tcp.kubernetes.default.svc.cluster.local", RecordType.SRV,
         "NoError | 100 443 kubernetes.default.svc.cluster.local")]
+    [InlineData("kubernetes.default.svc.cluster.local", RecordType.SRV, "NoError | 100 443 kubernetes.default.svc.cluster.local")]
     [InlineData("_tcp.kubernetes.default.svc.cluster.local", RecordType.SRV, "NoError")]
     [InlineData("1.0.96.10.in-addr.arpa", RecordType.PTR, "NoError | kubernetes.default.svc.cluster.local")]
     [InlineData("dual.default.svc.cluster.local", RecordType.AAAA, "NoError | fd00::7")]
@@ -27,6 +28,10 @@ public sealed class ClusterRecordsTests
     [InlineData("10-244-2-4.db.shop.svc.cluster.local", RecordType.A, "NXDomain")]
     [InlineData("_sql._tcp.db.shop.svc.cluster.local", RecordType.SRV,
         "NoError | 33 5432 db-0.db.shop.svc.cluster.local | 33 5432 db-1.db.shop.svc.cluster.local | 33 5432 10-244-3-9.db.shop.svc.cluster.local")]
+    [InlineData("db.shop.svc.cluster.local", RecordType.SRV,
+        "NoError | 33 5432 db-0.db.shop.svc.cluster.local | 33 5432 db-1.db.shop.svc.cluster.local"
+        + " | 33 5432 10-244-3-9.db.shop.svc.cluster.local")]
+    [InlineData("db-1.db.shop.svc.cluster.local", RecordType.SRV, "NoError | 100 5432 db-1.db.shop.svc.cluster.local")]
     [InlineData("2.1.244.10.in-addr.arpa", RecordType.PTR, "NoError | db-0.db.shop.svc.cluster.local")]
     [InlineData("starting.shop.svc.cluster.local", RecordType.A, "NXDomain")]
     public void Headless_service_has_the_records_of_its_ready_endpoints(string name, RecordType type, string answer) =>

@@ -80,17 +80,33 @@ public sealed class ForwarderTests : IDisposable
     {
         _network.Respond = (server, query) =>
             server.Equals(First) ? FakeNameServers.Text(query) : ResponseWriter.Empty(query, ResponseCode.NXDomain);
-        await _forwarder.RefuseLoopsAsync("loop-check.cluster.local", default);
+        await _forwarder.RefuseLoopsAsync(default);
         _network.Asked.Clear();
         await AskAsync();
         Assert.Equal([Second], _network.Asked);
+    }
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData(".cluster.local", true)]
+    public async Task A_server_that_passes_only_the_names_of_the_cluster_back_is_no_loop(string passedBack, bool isUsed)
+    {
+        _network.Respond = (server, query) => server.Equals(First) && query.Name.EndsWith(passedBack, StringComparison.Ordinal)
+            ? _forwarder.AskAsync(query, default).GetAwaiter().GetResult()
+            : ResponseWriter.Empty(query, ResponseCode.NXDomain);
+
+        await _forwarder.RefuseLoopsAsync(default);
+
+        _network.Asked.Clear();
+        await AskAsync();
+        Assert.Equal([isUsed ? First : Second], _network.Asked);
     }
 
     [Fact]
     public async Task Loop_is_found_once_the_cluster_answers()
     {
         _network.Respond = (_, query) => ResponseWriter.Empty(query, ResponseCode.ServFail);
-        var check = _forwarder.RefuseLoopsAsync("loop-check.cluster.local", default);
+        var check = _forwarder.RefuseLoopsAsync(default);
         Assert.False(check.IsCompleted);
         _network.Respond = (server, query) =>
             server.Equals(First) ? FakeNameServers.Text(query) : ResponseWriter.Empty(query, ResponseCode.NXDomain);

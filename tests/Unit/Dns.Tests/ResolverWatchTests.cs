@@ -10,7 +10,7 @@ namespace MiniKube.Dns.Tests;
 
 public sealed class ResolverWatchTests : IDisposable, INameServerClient, ILogger
 {
-    private const string Dead = "192.0.2.9", Looping = "192.0.2.8", LoopCheck = "loop-check.cluster.local";
+    private const string Dead = "192.0.2.9", Looping = "192.0.2.8";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-resolver-").FullName;
     private readonly FakeTimeProvider _time = new();
@@ -24,7 +24,7 @@ public sealed class ResolverWatchTests : IDisposable, INameServerClient, ILogger
         var (file, other) = ($"{_folder}/resolv.conf", $"{_folder}/other");
         using var forwarder = new Forwarder([], this, _time, this);
         using var stop = new CancellationTokenSource();
-        var watch = new ResolverWatch(file, forwarder, _time, this).RunAsync([], LoopCheck, stop.Token);
+        var watch = new ResolverWatch(file, forwarder, _time, this).RunAsync([], stop.Token);
 
         await File.WriteAllTextAsync(file, "nameserver 192.0.2.1\n");
         await UntilAnsweredByAsync(1);
@@ -68,7 +68,7 @@ public sealed class ResolverWatchTests : IDisposable, INameServerClient, ILogger
     Task<byte[]> INameServerClient.AskAsync(IPEndPoint server, Query query, CancellationToken cancellationToken)
     {
         if ($"{server.Address}" == Dead) throw new SocketException((int)SocketError.ConnectionRefused);
-        var record = query.Name == LoopCheck && $"{server.Address}" == Looping ? DnsRecord.Text(query.Name, "mk-dns")
+        var record = query.Type == RecordType.TXT && $"{server.Address}" == Looping ? DnsRecord.Text(query.Name, "mk-dns")
             : DnsRecord.Address(query.Name, server.Address);
         return Task.FromResult(ResponseWriter.Write(query, new Answer(ResponseCode.NoError, [record]), 30, 512));
     }

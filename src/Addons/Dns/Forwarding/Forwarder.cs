@@ -30,6 +30,10 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
     private readonly ConcurrentDictionary<Key, Task<CachedResponse?>> _pending = new();
     private volatile Upstream _node = new(servers);
 
+    /// <summary>Only this process knows the name. It is outside the cluster's domain, which a name server may well pass to the cluster.
+    /// </summary>
+    private readonly string _loopCheck = $"{Guid.NewGuid():N}.loop-check";
+
     private readonly record struct Key(Upstream Upstream, string Name, RecordType Type, bool IsExtended, bool WantsSignatures);
 
     public int CachedResponses => _cache.Count;
@@ -45,6 +49,8 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
     /// <param name="maxAge">An older response in the cache is not used.</param>
     internal async Task<byte[]> AskAsync(Query query, Upstream? upstream, TimeSpan maxAge, CancellationToken cancellationToken)
     {
+        if (query.Name == _loopCheck)
+            return ResponseWriter.Write(query, new Answer(ResponseCode.NoError, [DnsRecord.Text(_loopCheck, "mk-dns")]), 0, query.UdpLimit);
         var key = new Key(upstream ?? _node, query.Name, query.Type, query.IsExtended, query.WantsSignatures);
         var isHit = _cache.TryGetValue(key, out CachedResponse? response)
             && time.GetElapsedTime(response!.Received) is var age && age < response.Lifetime && age < maxAge;
@@ -56,13 +62,12 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
     /// <summary>Replaces the name servers of the node. The responses of the former ones are no longer used.</summary>
     internal void Use(IReadOnlyList<IPEndPoint> others) => _node = new(others);
 
-    /// <summary>Removes the servers that forward queries back to the DNS of this cluster. Such a server fails while the DNS of the cluster is
-    /// not ready, so each server is asked until it has answered once.</summary>
-    /// <param name="name">A name that only the DNS of this cluster knows.</param>
-    public async Task RefuseLoopsAsync(string name, CancellationToken cancellationToken)
+    /// <summary>Removes the servers that forward queries back to the DNS of this cluster. Such a server fails if the query reaches another
+    /// replica, or none, so each server is asked until it has answered once.</summary>
+    public async Task RefuseLoopsAsync(CancellationToken cancellationToken)
     {
-        byte[] question = [.. WireName.Encode(name), 0, (byte)RecordType.TXT, 0, 1];
-        var query = new Query(0, name, RecordType.TXT, question);
+        byte[] question = [.. WireName.Encode(_loopCheck), 0, (byte)RecordType.TXT, 0, 1];
+        var query = new Query(0, _loopCheck, RecordType.TXT, question);
         var unknown = _node.Servers.ToList();
         while (true)
         {

@@ -11,13 +11,12 @@ internal sealed class ResolverWatch(string file, Forwarder forwarder, TimeProvid
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     /// <param name="servers">Those that the forwarder was created with.</param>
-    /// <param name="loopCheck">A name that only the DNS of this cluster knows.</param>
-    public async Task RunAsync(IReadOnlyList<IPEndPoint> servers, string loopCheck, CancellationToken cancellationToken)
+    public async Task RunAsync(IReadOnlyList<IPEndPoint> servers, CancellationToken cancellationToken)
     {
         while (true)
         {
             using var outdated = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            var check = forwarder.RefuseLoopsAsync(loopCheck, outdated.Token);
+            var check = forwarder.RefuseLoopsAsync(outdated.Token);
             servers = await WaitForChangeAsync(servers, cancellationToken);
             await outdated.CancelAsync();
             await check.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

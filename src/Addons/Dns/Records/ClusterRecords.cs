@@ -11,9 +11,6 @@ public sealed record ClusterRecords(string Domain)
     /// <summary>How long clients may remember an answer, in seconds: as long as with CoreDNS in a cluster of kubeadm.</summary>
     public const uint Ttl = 30;
 
-    /// <summary>Only a server of such a cluster knows this name. A name server that does too forwards queries back to us.</summary>
-    public const string LoopCheck = "loop-check";
-
     private const string SpecificationVersion = "1.1.0";
 
     /// <summary>Aliases that lead to other aliases are followed up to here.</summary>
@@ -73,7 +70,7 @@ public sealed record ClusterRecords(string Domain)
         if (Pointers.TryGetValue(name, out var pointers))
             return AnswerOf(type is RecordType.PTR or RecordType.ANY ? pointers : [], type, maxRecords);
         if (!IsInDomain(name)) return null;
-        return RecordsOf(name, maxRecords) switch
+        return RecordsOf(name, type, maxRecords) switch
         {
             null => Nothing(ResponseCode.NXDomain),
             [{ Type: RecordType.CNAME } alias] when type != RecordType.CNAME => Follow(alias, type, maxRecords),
@@ -110,7 +107,7 @@ public sealed record ClusterRecords(string Domain)
             var offset = 0;
             WireName.TryRead(chain[^1].Data, ref offset, out var target);
             if (!IsInDomain(target!)) return new Answer(ResponseCode.NoError, chain) { ExternalTarget = target };
-            var records = RecordsOf(target!, maxRecords) ?? [];
+            var records = RecordsOf(target!, type, maxRecords) ?? [];
             if (records is not [{ Type: RecordType.CNAME }])
                 return new Answer(ResponseCode.NoError, [.. chain, .. records.Where(r => r.Type == type).Take(maxRecords)]);
             if (chain.Count == MaxAliases) return new Answer(ResponseCode.ServFail, []);
@@ -119,7 +116,7 @@ public sealed record ClusterRecords(string Domain)
     }
 
     /// <summary>Empty if there are only names below this one, and null if it does not exist.</summary>
-    private IReadOnlyList<DnsRecord>? RecordsOf(string name, int maxRecords = int.MaxValue)
+    private IReadOnlyList<DnsRecord>? RecordsOf(string name, RecordType type = RecordType.A, int maxRecords = int.MaxValue)
     {
         if (name.Length == Domain.Length)
             return [DnsRecord.Authority(Domain, Serial, Ttl), DnsRecord.NameServer(Domain, $"ns.dns.{Domain}")];
@@ -127,12 +124,11 @@ public sealed record ClusterRecords(string Domain)
         return labels switch
         {
             ["dns-version"] => [DnsRecord.Text(name, SpecificationVersion)],
-            [LoopCheck] => [DnsRecord.Text(name, "mk-dns")],
             ["dns"] or ["svc"] or ["pod"] or [_, "pod"] => [],
             ["ns", "dns"] => NameServers(name),
             [var address, _, "pod"] => PodRecord(name, address),
             [var ns, "svc"] => Namespaces.ContainsKey(ns) ? [] : null,
-            [.., var service, var ns, "svc"] => Services.GetValueOrDefault($"{service}.{ns}")?.Find(name, maxRecords),
+            [.., var service, var ns, "svc"] => Services.GetValueOrDefault($"{service}.{ns}")?.Find(name, type, maxRecords),
             _ => null,
         };
     }

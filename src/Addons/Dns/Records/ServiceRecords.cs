@@ -7,7 +7,7 @@ using EndpointPort = MiniKube.Machinery.Api.Types.Discovery.EndpointPort;
 
 namespace MiniKube.Addons.Dns.Records;
 
-/// <summary>All records of a Service, as the specification of Kubernetes' DNS defines them. Immutable.</summary>
+/// <summary>All records of a Service, as CoreDNS answers them. Immutable.</summary>
 public sealed class ServiceRecords
 {
     internal static readonly Comparer<EndpointPort> PortOrder = Comparer<EndpointPort>.Create((a, b) =>
@@ -18,8 +18,10 @@ public sealed class ServiceRecords
 
     /// <summary>Each port has an SRV record for each host. There can be millions, so they are created when they are asked for.</summary>
     private readonly List<(EndpointPort[] Ports, IReadOnlyList<string> Hosts)> _ports = [];
+
+    /// <summary>The same for the endpoints. A headless Service has them in both lists.</summary>
+    private readonly List<(EndpointPort[] Ports, IReadOnlyList<string> Hosts)> _endpointPorts = [];
     private readonly string _name;
-    private int _weight = 100;
 
     private ServiceRecords(string name) => _name = name;
 
@@ -45,8 +47,13 @@ public sealed class ServiceRecords
 
     /// <summary>The records of a name; empty if there are only names below it, and null if it does not exist.</summary>
     /// <param name="maxRecords">The maximum number of SRV records to create.</param>
-    public IReadOnlyList<DnsRecord>? Find(string name, int maxRecords = int.MaxValue) =>
-        _names.GetValueOrDefault(name) ?? FindPort(name, maxRecords);
+    public IReadOnlyList<DnsRecord>? Find(string name, RecordType type = RecordType.A, int maxRecords = int.MaxValue) =>
+        _names.GetValueOrDefault(name) switch
+        {
+            null => FindPort(name, maxRecords),
+            not [{ Type: RecordType.CNAME }] when type == RecordType.SRV => AllPortsOf(name, maxRecords),
+            var records => records,
+        };
 
     /// <summary>An address is not a name, so it cannot be the target of an alias. Neither can a name that does not fit into a message, which
     /// the API server accepts.</summary>
@@ -75,7 +82,7 @@ public sealed class ServiceRecords
 
         if (_names.Count == 0) return;
         var ports = (spec.Ports ?? []).Select(p => new EndpointPort { Name = p.Name, Protocol = p.Protocol, Port = p.Port });
-        _ports.Add(([.. ports.Order(PortOrder)], [_name]));
+        _ports.Add(([.. ports.Order(PortOrder)], [.. _pointers.Select(_ => _name)]));
     }
 
     private void AddEndpoints(IReadOnlyList<EndpointSlice> slices, bool isHeadless)
@@ -85,21 +92,44 @@ public sealed class ServiceRecords
         HashSet<(string, IPAddress)> known = [];
         foreach (var (_, host, address) in ready)
         {
-            if (known.Add((host, address))) Add(DnsRecord.Address(host, address));
-            if (!isHeadless || !known.Add((_name, address))) continue;
-            Add(DnsRecord.Address(_name, address));
+            if (!known.Add((host, address))) continue;
+            Add(DnsRecord.Address(host, address));
             _pointers.Add(DnsRecord.Pointer(ReverseName.Of(address), host));
+            if (isHeadless && known.Add((_name, address))) Add(DnsRecord.Address(_name, address));
         }
 
-        if (!isHeadless) return;
-        _weight = Math.Max(1, 100 / Math.Max(1, ready.Count));
         foreach (var hosts in ready.GroupBy(e => e.Slice.Ports ?? [], e => e.Host))
-            _ports.Add((hosts.Key as EndpointPort[] ?? [.. hosts.Key], [.. hosts]));
+            _endpointPorts.Add((hosts.Key as EndpointPort[] ?? [.. hosts.Key], [.. hosts]));
+        if (isHeadless) _ports.AddRange(_endpointPorts);
     }
 
     /// <summary>An endpoint without a host name is named after its address.</summary>
     private string HostOf(Endpoint endpoint, string address) =>
         $"{(endpoint.Hostname is { Length: > 0 } name ? name : address.Replace('.', '-').Replace(':', '-'))}.{_name}";
+
+    /// <summary>The name of a Service or of an endpoint has an SRV record for each port, also for one without a name. Clustered programs,
+    /// such as Galera, find their peers with them.</summary>
+    private List<DnsRecord> AllPortsOf(string name, int maxRecords)
+    {
+        var groups = name == _name
+            ? _ports
+            : [.. _endpointPorts.Select(group => group with { Hosts = [.. group.Hosts.Where(host => host == name)] })];
+        var targets =
+            from known in groups
+            from host in known.Hosts
+            from port in known.Ports
+            where port.Port is not null
+            select (port.Port!.Value, host);
+        var count = groups.Sum(known => (long)Math.Max(1, known.Ports.Length) * known.Hosts.Count);
+        return Services(name, targets, count, maxRecords);
+    }
+
+    /// <param name="count">How many targets there are, with repetitions. They share a weight of 100.</param>
+    private static List<DnsRecord> Services(string name, IEnumerable<(int Port, string Host)> targets, long count, int maxRecords)
+    {
+        var weight = (int)Math.Max(1, 100 / Math.Max(1, count));
+        return [.. targets.Distinct().Take(maxRecords).Select(target => DnsRecord.Service(name, target.Port, weight, target.Host))];
+    }
 
     /// <summary>The records of <c>_port._protocol.service</c>. The name <c>_protocol.service</c> exists too, without records.</summary>
     private List<DnsRecord>? FindPort(string name, int maxRecords)
@@ -115,8 +145,9 @@ public sealed class ServiceRecords
             where !string.IsNullOrEmpty(port?.Name) && CompareProtocols(port, wanted) == 0
             select (port.Name, Number: port.Port ?? 0, known.Hosts);
         if (labels.Length == 1) return ports.Any() ? [] : null;
-        var targets = ports.Where(p => p.Name == wanted.Name).SelectMany(p => p.Hosts.Select(host => (p.Number, Host: host)));
-        List<DnsRecord> records = [.. targets.Distinct().Take(maxRecords).Select(t => DnsRecord.Service(name, t.Number, _weight, t.Host))];
+        var named = ports.Where(p => p.Name == wanted.Name).ToList();
+        var targets = named.SelectMany(p => p.Hosts.Select(host => (p.Number, host)));
+        var records = Services(name, targets, named.Sum(p => p.Hosts.Count), maxRecords);
         return records.Count > 0 ? records : null;
     }
 
