@@ -19,7 +19,8 @@ public sealed class ReleasedAddressesTests : IAsyncLifetime, ICommandRunner
     private Task _running = Task.CompletedTask;
     private bool _searchFails;
 
-    public ReleasedAddressesTests() => _released = new ReleasedAddresses("node-1", this, TimeProvider.System, NullLogger.Instance);
+    public ReleasedAddressesTests() =>
+        _released = new ReleasedAddresses("node-1", this, TimeProvider.System, NullLogger.Instance) { MultiTenant = true };
 
     public async ValueTask InitializeAsync()
     {
@@ -70,6 +71,23 @@ public sealed class ReleasedAddressesTests : IAsyncLifetime, ICommandRunner
 
         Assert.Equal(2, (await UntilGoneAsync("udp")).Count('\n'));
         Assert.Equal(3, _commands.Count); // the search and two deletions
+    }
+
+    [Fact]
+    public async Task Without_tenants_the_first_policy_breaks_no_session()
+    {
+        var released = new ReleasedAddresses("node-1", this, TimeProvider.System, NullLogger.Instance);
+        _running = Task.WhenAll(_running, released.RunAsync(_stop.Token));
+        var (successor, ending) = (Pod("second", Server, node: "node-2"), Pod("ending", "10.244.2.6", node: "node-2"));
+        released.Update([Pod("first", Server, node: "node-2")], hasPolicies: false);
+        released.Update([successor], hasPolicies: false);
+        await TrackAsync(Udp, Client, Server);
+        await TrackAsync(Udp, Client, "10.244.2.6");
+
+        released.Update([successor, ending], hasPolicies: true);
+        released.Update([successor], hasPolicies: true);
+
+        Assert.Contains(Server, await UntilGoneAsync("10.244.2.6"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,9 +1,5 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Node.Proxy.Commands;
-using MiniKube.Node.Proxy.Conntrack;
 using MiniKube.Node.Proxy.Nftables;
-using MiniKube.Node.Proxy.Services;
 using static MiniKube.Proxy.Tests.ServiceScenario;
 
 namespace MiniKube.Proxy.Tests;
@@ -28,36 +24,10 @@ public sealed class LargeServiceTests
             .Where(line => line.Contains(" update @", StringComparison.Ordinal)).Select(line => line.Split(' ')[4]));
     }
 
-    [Fact]
-    public async Task Flows_to_removed_endpoints_do_not_wait_for_node_ports()
-    {
-        var commands = new SlowNodePorts();
-        var flows = new FlowRemoval(commands, TimeProvider.System, NullLogger.Instance);
-        using var stop = new CancellationTokenSource();
-        flows.Add([["-D", ConntrackPlan.NodePort, "30053"], ["-D", "--dst-nat", "10.244.1.2"]]);
-        var running = flows.RunAsync(stop.Token);
-        Assert.Equal(["-D", "--dst-nat", "10.244.1.2"], await commands.Completed.Task.WaitAsync(TimeSpan.FromMinutes(1)));
-        await stop.CancelAsync();
-        await running;
-    }
-
     private string[] Sticky(params string[] endpoints)
     {
         var ports = Ports([Service("web", new ServiceSpec { SessionAffinity = "ClientIP" })],
             Slice("web", [.. endpoints.Select(ip => Ready(ip))]));
         return _rules.Build(ports, 40000, []).ChangeFrom(null).Update.Split('\n');
-    }
-
-    private sealed class SlowNodePorts : ICommandRunner
-    {
-        public TaskCompletionSource<IReadOnlyList<string>> Completed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public async Task<CommandResult> RunAsync(string program, IReadOnlyList<string> arguments, string? input,
-            CancellationToken cancellationToken)
-        {
-            if (arguments.Contains(ConntrackPlan.NodePort)) await Task.Delay(Timeout.Infinite, cancellationToken);
-            Completed.SetResult([.. arguments.SkipWhile(a => a != "-D")]);
-            return new CommandResult(0, "", "");
-        }
     }
 }

@@ -219,33 +219,4 @@ public sealed class ServiceRulesTests
             Service("name", new ServiceSpec { Type = "ExternalName", ExternalName = "example.org", ClusterIP = "" }),
             Service("six", new ServiceSpec { ClusterIP = "fd00::1" }),
         ]));
-
-    [Fact]
-    public void ForgetsUdpFlowsOfEndpointsThatWentAndOfServicesThatHadNone()
-    {
-        var service = Service("dns", new ServiceSpec { Type = "NodePort", Ports = [Port(53, 30053, "UDP")] });
-        var none = Ports([service]);
-        var one = Ports([service], Slice("dns", "UDP", Ready("10.244.1.2")));
-        Assert.Equal(
-            ["-D -p udp --orig-dst 10.96.0.10", "-D -p udp --orig-port-dst 30053"],
-            ConntrackPlan.Between(none, one).Select(a => string.Join(' ', a)));
-        Assert.Equal(["-D -p udp --dst-nat --reply-src 10.244.1.2"], ConntrackPlan.Between(one, none).Select(a => string.Join(' ', a)));
-        Assert.Empty(ConntrackPlan.Between(one, one));
-        var idle = Ports([service], Slice("dns", "UDP", Ready("10.244.1.2"), Terminating("10.244.1.3", serving: false)));
-        Assert.Empty(ConntrackPlan.Between(idle, idle));
-    }
-
-    [Fact]
-    public void ThousandsOfPortsOfAServiceAreForgottenAtOnce()
-    {
-        var service = Service("games", new ServiceSpec { Ports = [.. Enumerable.Range(1, 5000).Select(p => Port(p, 0, "UDP", $"p{p}"))] });
-        var slice = Slice("games", "UDP", Ready("10.244.1.2")) with
-        {
-            Ports = [.. Enumerable.Range(1, 5000).Select(
-                p => new Machinery.Api.Types.Discovery.EndpointPort { Name = $"p{p}", Port = p, Protocol = "UDP" })],
-        };
-        var (none, one) = (Ports([service]), Ports([service], slice));
-        Assert.Single(ConntrackPlan.Between(none, one));
-        Assert.Single(ConntrackPlan.Between(one, none));
-    }
 }

@@ -58,7 +58,7 @@ public sealed class PolicyLoop : IDisposable
             .ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), tables));
         _podPackets = new PodPacketLoop(options, _addresses, commands, time, log) { Events = events };
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
-        _released = new ReleasedAddresses(options.NodeName, commands, time, log);
+        _released = new ReleasedAddresses(options.NodeName, commands, time, log) { MultiTenant = options.MultiTenant };
         _policies = informers.For<NetworkPolicy>();
         _nodes = informers.For<KubeNode>();
         _policies.AddHandler(Changed, (_, _) => _queue.Add(Rules), Changed);

@@ -38,7 +38,7 @@ public sealed class ProxyLoop : IDisposable
     private readonly IReadOnlyList<FamilyRules> _families;
     private readonly LoopbackAddresses _addresses;
     private readonly AddressAnnouncer _announcer;
-    private readonly FlowRemoval _flows;
+    private readonly Dictionary<IpFamily, UdpFlowCleanup> _flows;
     private readonly RefusedServices _refused;
     private readonly ApiConnections? _apiConnections;
     private readonly IReadOnlyList<IPNetwork> _loadBalancers;
@@ -73,7 +73,7 @@ public sealed class ProxyLoop : IDisposable
             })];
         _addresses = new LoopbackAddresses(commands);
         _announcer = new AddressAnnouncer(nodeName, log);
-        _flows = new FlowRemoval(commands, time, log);
+        _flows = _families.ToDictionary(rules => rules.Family, rules => new UdpFlowCleanup(rules.Family, commands, time, log));
         _refused = new RefusedServices(options.NamespaceSizeLimit, events, log);
         if (options is { MultiTenant: true, HasPodNetwork: true } && _features.HasConnectionLimits)
             _apiConnections = new ApiConnections(nodeName, commands, events);
@@ -109,7 +109,7 @@ public sealed class ProxyLoop : IDisposable
         _queue.Add(Routes);
         _queue.Add(Rules);
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
-        var loops = new LoopGroup(_time).Add("flows", _flows.RunAsync)
+        var loops = new LoopGroup(_time).Add("flows", stop => Task.WhenAll(_flows.Values.Select(flows => flows.RunAsync(stop))))
             .Add("writes", stop => ReconcileLoop.RunAsync(_queue, 1, ReconcileAsync, _log, stop));
         if (_failover is not null) loops.Add("load balancer addresses", _failover.RunAsync);
         await loops.RunAsync(cancellationToken);
@@ -202,7 +202,7 @@ public sealed class ProxyLoop : IDisposable
         var changed = await rules.ApplyAsync(ports, _loadBalancers, _healthChecks.Port, set => AddPodNetwork(set, podCidrs, rules),
             cancellationToken);
         if (!_options.ServesServices) return changed;
-        _flows.Add(ConntrackPlan.Between(before, rules.Written, family));
+        _flows[family].Update(rules.Written);
         TraceStep.Current?.Note(RuleChanges.Between(before, rules.Written, _options.UsesNftables));
         if (rules.IsBehind) _queue.Add(Rules);
         return changed;

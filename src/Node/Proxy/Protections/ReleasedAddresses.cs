@@ -28,8 +28,12 @@ public sealed class ReleasedAddresses(string nodeName, ICommandRunner commands, 
     private HashSet<string>? _waiting;
     private TimeSpan _pause;
 
+    /// <summary>Whether to also forget flows that may belong to a running pod: those of addresses that were released before the first
+    /// policy, and all UDP flows if it is unknown what was released. That breaks sessions.</summary>
+    public bool MultiTenant { get; init; }
+
     /// <summary>Must be called after the rules for these pods are written, so that new flows are checked against them.</summary>
-    /// <param name="hasPolicies">Without policies, the addresses of other nodes wait for the next one.</param>
+    /// <param name="hasPolicies">Without policies, no address of another node is looked up.</param>
     public void Update(IEnumerable<PolicyPod> pods, bool hasPolicies)
     {
         var released = _held;
@@ -38,8 +42,10 @@ public sealed class ReleasedAddresses(string nodeName, ICommandRunner commands, 
         _flows.Add(released.Where(p => p.IsLocal).SelectMany(p => FlowsOf(p.Address)));
         lock (_gate)
         {
+            if (!MultiTenant && (_waiting is null || !hasPolicies)) _waiting = [];
+            if (!MultiTenant && !hasPolicies) return;
             _waiting?.UnionWith(released.Where(p => !p.IsLocal).Select(p => p.Address));
-            if (_waiting?.Count > MaxWaiting) _waiting = null;
+            if (MultiTenant && _waiting?.Count > MaxWaiting) _waiting = null;
             if (hasPolicies && _waiting is not { Count: 0 }) _searches.AddAfter("released addresses", _pause);
         }
     }
