@@ -8,12 +8,10 @@ namespace MiniKube.Node.Kubelet.Planning;
 /// </summary>
 public static class PodAdmission
 {
-    private const int CriticalPriority = 2_000_000_000;
-
     private static readonly Taint[] MemoryTaints = [new() { Key = Taints.MemoryPressure, Effect = Taints.NoSchedule }];
 
     /// <summary>Whether the pod keeps the cluster running. It is admitted under pressure, and never evicted.</summary>
-    public static bool IsCritical(Pod pod) => (pod.Spec?.Priority ?? 0) >= CriticalPriority || StaticManifest.IsStatic(pod);
+    public static bool IsCritical(Pod pod) => CriticalPod.Is(pod);
 
     /// <param name="others">Pods on the node that use resources.</param>
     /// <param name="node">Null while it is not known.</param>

@@ -8,8 +8,6 @@ namespace MiniKube.Node.Kubelet.Resources;
 /// <summary>The swap and the throttling of containers, which only cgroup v2 has. By default, containers have neither.</summary>
 public sealed record MemoryPolicy
 {
-    private const long SystemCriticalPriority = 2_000_000_000;
-
     public static MemoryPolicy Default { get; } = new();
 
     /// <summary>Whether <c>memorySwap.swapBehavior</c> is <c>LimitedSwap</c>.</summary>
@@ -27,8 +25,7 @@ public sealed record MemoryPolicy
     internal long SwapOf(Pod pod, Container container, long nodeMemoryBytes)
     {
         var (request, limit) = MemoryOf(container);
-        var isCritical = pod.Spec?.Priority >= SystemCriticalPriority || StaticManifest.IsStatic(pod);
-        if (!HasLimitedSwap || isCritical || QosClass.Of(pod) != QosClass.Burstable)
+        if (!HasLimitedSwap || CriticalPod.Is(pod) || QosClass.Of(pod) != QosClass.Burstable)
             return 0;
 
         return request == limit || request > nodeMemoryBytes ? 0 : (long)((double)request / nodeMemoryBytes * NodeSwapBytes);
