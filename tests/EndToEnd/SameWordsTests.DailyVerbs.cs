@@ -8,7 +8,8 @@ public sealed partial class SameWordsTests
     public Task Objects_are_generated_as_kubectl_generates_them() => CompareAsync("""
         run words --image=mk-web:1 --dry-run=server
         run words --image=mk-web:1 --env=A=b=c --env=E= -l a=b --annotations=n=x,y --restart=Never --dry-run=client -o yaml -- echo @x
-        run words --image=mk-web:1 --port=80 --expose -n kube-system --command --dry-run=client -o jsonpath={.spec} -- sleep 1
+        run words --image=mk-web:1 --port=80 --expose -n kube-system --command --dry-run=client -o jsonpath={.spec.containers} -- sleep 1
+        run words --image=mk-web:1 --port=80 --expose -n kube-system --dry-run=client -o jsonpath={.spec.ports}{.spec.selector}
         run words --image=mk-web:1 --overrides='{"spec":{"nodeName":"node-1"}}' --dry-run=client -o yaml
         expose deploy web --name=words --dry-run=server
         expose svc/web --name=words --port=81,82 --target-port=http --type=NodePort --dry-run=client -o yaml

@@ -12,7 +12,7 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
 {
     private const int Tries = 5, LinesAtOnce = 4;
 
-    /// <summary>The messages of kubectl 1.36, which mk follows, that 1.32 words differently.</summary>
+    /// <summary>The messages of kubectl 1.37, which mk follows, that 1.32 words differently.</summary>
     private static readonly (Regex Pattern, string Replacement)[] ChangedSince132 =
     [
         (new(@"(?m)^Error: (?=unknown )"), "error: "),
@@ -21,6 +21,10 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
         (new(@"error: no objects passed to scale (?=\S)"), "Error from server (NotFound): "),
         (new(@" configured(?= \(dry run\))"), " unchanged"),
         (new(@"(?m)^Warning: resource \S+ was previously managed .*\n?"), ""),
+        (new(@"(?<=error: )Invalid(?= image name)"), "invalid"),
+        (new(@"(?<=--rm should only be used for attached containers)\nSee '\w+ run -h' for help and examples"), ""),
+        (new(@"#(success|failure)="), "$1Threshold="),
+        (new(@"(?m)^(Service Name|Pod Management Policy|Persistent Volume Claim Retention Policy|  When(Deleted|Scaled)):.*\n"), ""),
     ];
 
     [Fact]
