@@ -82,7 +82,9 @@ spec:
       - name: dns
         image: $(IMAGE)
         command: [mk-dns, --cluster-domain=cluster.local]
-        env: [{name: MK_DNS_MULTI_TENANT, value: "$(MULTI_TENANT)"}]
+        env:
+        - {name: MK_DNS_MULTI_TENANT, value: "$(MULTI_TENANT)"}
+        - {name: SSL_CERT_FILE, value: /etc/ssl/certs/ca-certificates.crt}
         ports:
         - {name: dns, containerPort: 53, protocol: UDP}
         - {name: dns-tcp, containerPort: 53, protocol: TCP}
@@ -101,5 +103,8 @@ spec:
           capabilities: {add: [NET_BIND_SERVICE], drop: [ALL]}
         volumeMounts:
         - {name: dotnet, mountPath: /usr/share/dotnet, readOnly: true}
+        - {name: authorities, mountPath: /etc/ssl/certs, readOnly: true}
       volumes:
+      # For name servers with `tls://`.
+      - {name: authorities, hostPath: {path: /etc/ssl/certs, type: DirectoryOrCreate}}
       - {name: dotnet, hostPath: {path: $(DOTNET_ROOT), type: Directory}}

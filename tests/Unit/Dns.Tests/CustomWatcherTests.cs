@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Addons.Dns.Custom;
+using MiniKube.Addons.Dns.Wire;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Events;
@@ -82,6 +83,6 @@ public sealed class CustomWatcherTests : IEventRecorder
     {
         var map = new ConfigMap { Metadata = new() { Name = "coredns-custom" }, Data = new Dictionary<string, string> { [key] = text } };
         await watcher.ApplyAsync(map, default);
-        return watcher.Settings.Main.Rewrite("a");
+        return watcher.Settings.Main.Rewrite("a", RecordType.A)?.Name;
     }
 }

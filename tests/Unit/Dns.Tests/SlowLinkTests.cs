@@ -59,7 +59,7 @@ public sealed class SlowLinkTests : IAsyncLifetime
         _time.Advance(TimeSpan.FromSeconds(9));
         await Task.Delay(100, _stop.Token);
         var query = Query.TryRead(datagram.Buffer, out _)!;
-        var reply = needsTcp ? ResponseWriter.Truncated(query) : ResponseTo(query, addresses);
+        var reply = ResponseWriter.Shorten(query, ResponseTo(query, addresses), limit: 512);
         await _udp.SendAsync(reply, datagram.RemoteEndPoint, _stop.Token);
         if (needsTcp)
         {

@@ -1,19 +1,26 @@
 using System.Text.RegularExpressions;
+using MiniKube.Addons.Dns.Wire;
 
 namespace MiniKube.Addons.Dns.Custom;
 
-/// <summary>CoreDNS's <c>rewrite name</c>. Unlike there, the answer always has the name that was asked for, which resolvers require.
-/// </summary>
+/// <summary>CoreDNS's <c>rewrite name</c> and <c>rewrite type</c>. Unlike there, the answer always has the name that was asked for,
+/// which resolvers require. </summary>
 /// <param name="Apply">Takes and returns a name with its last dot. Returns null if the rule does not match.</param>
 /// <param name="Continues">Whether later rules apply after a match.</param>
 internal sealed record RewriteRule(Func<string, string?> Apply, bool Continues)
 {
-    private const string Syntax = "rewrite [stop|continue] name [exact|prefix|suffix|substring|regex] FROM TO [answer auto]";
+    private const string Syntax =
+        "rewrite [stop|continue] name [exact|prefix|suffix|substring|regex] FROM TO [answer auto], or type FROM TO";
+
+    /// <summary>Null unless the rule changes the type instead of the name.</summary>
+    public (RecordType From, RecordType To)? Types { get; init; }
 
     public static RewriteRule Parse(Directive line)
     {
         string[] all = [.. line.Words.Skip(1), .. line.Block.SelectMany(inner => inner.Words)];
         var words = all is ["stop" or "continue", .. var rest] ? rest : all;
+        if (words is ["type", var asked, var meant])
+            return new(_ => null, all is ["continue", ..]) { Types = (line.TypeOf(asked), line.TypeOf(meant)) };
         if (words is [.. var rule, "answer", "auto"]) words = rule;
         else if (words is [.. var head, "answer", "name", _, _]) words = head;
         return new(words switch

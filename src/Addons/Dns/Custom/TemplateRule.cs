@@ -22,6 +22,7 @@ internal sealed record TemplateRule(RecordType Type, Zones Zones, IReadOnlyList<
             ["rcode", var name] when Enum.TryParse<ResponseCode>(name, ignoreCase: true, out var code) && Enum.IsDefined(code) =>
                 rule with { Answer = rule.Answer with { Code = code } },
             ["fallthrough", .. var passed] => rule with { Fallthrough = option.ZonesOf(passed) },
+            ["upstream"] => rule, // aliases are always followed
             _ => throw option.Unsupported(Syntax),
         });
     }

@@ -7,9 +7,6 @@ namespace MiniKube.Addons.Dns.Forwarding;
 /// <param name="received">On the monotonic clock.</param>
 public sealed class CachedResponse(byte[] packet, IReadOnlyList<ReceivedRecord> records, long received)
 {
-    /// <summary>CoreDNS keeps responses for as long in a cluster of kubeadm.</summary>
-    private const uint LongestTtl = 30;
-
     /// <summary>About what an entry of the cache takes without its packet.</summary>
     private const int Overhead = 500;
 
@@ -20,7 +17,7 @@ public sealed class CachedResponse(byte[] packet, IReadOnlyList<ReceivedRecord> 
     public ResponseCode Code => ResponseReader.Code(packet);
 
     /// <summary>Whether it has no answer.</summary>
-    public bool IsDenial => BinaryPrimitives.ReadUInt16BigEndian(packet.AsSpan(6)) == 0;
+    public bool IsDenial => !ResponseReader.HasAnswers(packet);
 
     public bool HasText { get; } = records.Any(r => r.Type == RecordType.TXT);
 
@@ -28,8 +25,8 @@ public sealed class CachedResponse(byte[] packet, IReadOnlyList<ReceivedRecord> 
     public int Size => Overhead + packet.Length + (8 * _ttls.Length);
 
     /// <summary>How long it is valid. A response without records is not kept.</summary>
-    public TimeSpan Lifetime { get; } = TimeSpan.FromSeconds(Math.Min(LongestTtl,
-        records.Where(r => r.Type != RecordType.OPT).Select(r => TtlOf(packet, r)).DefaultIfEmpty(0u).Min()));
+    public TimeSpan Lifetime { get; } =
+        TimeSpan.FromSeconds(records.Where(r => r.Type != RecordType.OPT).Select(r => TtlOf(packet, r)).DefaultIfEmpty(0u).Min());
 
     /// <summary>The response with the ID of the query, the name as the client wrote it, and the time that is left.</summary>
     public byte[] For(Query query, TimeSpan age)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Dns.Logging;
@@ -43,18 +44,25 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
 
     /// <returns>The response for the client, of any length.</returns>
     public Task<byte[]> AskAsync(Query query, CancellationToken cancellationToken) =>
-        AskAsync(query, null, TimeSpan.MaxValue, cancellationToken);
+        AskAsync(query, null, CacheRule.Default, cancellationToken);
 
     /// <param name="upstream">Null for the name servers of the node.</param>
-    /// <param name="maxAge">An older response in the cache is not used.</param>
-    internal async Task<byte[]> AskAsync(Query query, Upstream? upstream, TimeSpan maxAge, CancellationToken cancellationToken)
+    internal async Task<byte[]> AskAsync(Query query, Upstream? upstream, CacheRule cache, CancellationToken cancellationToken)
     {
         if (query.Name == _loopCheck)
             return ResponseWriter.Write(query, new Answer(ResponseCode.NoError, [DnsRecord.Text(_loopCheck, "mk-dns")]), 0, query.UdpLimit);
         var key = new Key(upstream ?? _node, query.Name, query.Type, query.IsExtended, query.WantsSignatures);
-        var isHit = _cache.TryGetValue(key, out CachedResponse? response)
-            && time.GetElapsedTime(response!.Received) is var age && age < response.Lifetime && age < maxAge;
-        if (!isHit) response = await ResponseAsync(key, query).WaitAsync(cancellationToken);
+        var response = _cache.Get<CachedResponse>(key);
+        var overdue = response is null ? TimeSpan.MaxValue : time.GetElapsedTime(response.Received) - cache.LifetimeOf(response);
+        var isHit = overdue < TimeSpan.Zero;
+        if (!isHit)
+        {
+            var stale = overdue < cache.StaleFor ? response : null;
+            var asking = ResponseAsync(key, query, cache);
+            var fresh = stale is not null && !cache.VerifiesStale ? null : await asking.WaitAsync(cancellationToken);
+            response = IsGood(fresh) ? fresh : stale ?? fresh;
+        }
+
         Counts.CountLookup(isHit, response?.IsDenial != false);
         return response?.For(query, time.GetElapsedTime(response.Received)) ?? ResponseWriter.Empty(query, ResponseCode.ServFail);
     }
@@ -66,8 +74,7 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
     /// replica, or none, so each server is asked until it has answered once.</summary>
     public async Task RefuseLoopsAsync(CancellationToken cancellationToken)
     {
-        byte[] question = [.. WireName.Encode(_loopCheck), 0, (byte)RecordType.TXT, 0, 1];
-        var query = new Query(0, _loopCheck, RecordType.TXT, question);
+        var query = Query.For(_loopCheck, RecordType.TXT);
         var unknown = _node.Servers.ToList();
         while (true)
         {
@@ -75,7 +82,7 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
             {
                 using var limit = new CancellationTokenSource(Timeout, time);
                 using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-                var response = await TryAskAsync(server, query, either.Token);
+                var response = await TryAskAsync(_node, server, query, either.Token);
                 cancellationToken.ThrowIfCancellationRequested();
                 if (!IsGood(response)) continue;
                 unknown.Remove(server);
@@ -91,7 +98,7 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
 
     public void Dispose() => _cache.Dispose();
 
-    private Task<CachedResponse?> ResponseAsync(Key key, Query query)
+    private Task<CachedResponse?> ResponseAsync(Key key, Query query, CacheRule cache)
     {
         if (_pending.TryGetValue(key, out var pending)) return pending;
         if (_pending.Count >= MaxConcurrent)
@@ -102,18 +109,21 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
 
         var started = new TaskCompletionSource<CachedResponse?>(TaskCreationOptions.RunContinuationsAsynchronously);
         pending = _pending.GetOrAdd(key, started.Task);
-        if (pending == started.Task) _ = CompleteAsync(key, query, started);
+        if (pending == started.Task) _ = CompleteAsync(key, query, cache, started);
         return pending;
     }
 
-    private async Task CompleteAsync(Key key, Query query, TaskCompletionSource<CachedResponse?> started)
+    private async Task CompleteAsync(Key key, Query query, CacheRule cache, TaskCompletionSource<CachedResponse?> started)
     {
         CachedResponse? response = null;
         try
         {
             response = await AskServersAsync(key.Upstream, query);
-            if (response is { Size: var size, Lifetime: { Ticks: > 0 } lifetime })
-                _cache.Set(key, response, new MemoryCacheEntryOptions { Size = size, AbsoluteExpirationRelativeToNow = lifetime });
+            if (response is not null && cache.LifetimeOf(response) is { Ticks: > 0 } lifetime)
+            {
+                var kept = lifetime + cache.StaleFor;
+                _cache.Set(key, response, new MemoryCacheEntryOptions { Size = response.Size, AbsoluteExpirationRelativeToNow = kept });
+            }
         }
         finally
         {
@@ -127,13 +137,13 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
     private async Task<CachedResponse?> AskServersAsync(Upstream upstream, Query query)
     {
         using var limit = new CancellationTokenSource(Timeout, time);
-        var unasked = new Queue<IPEndPoint>(upstream.Servers);
+        var unasked = new Queue<IPEndPoint>(upstream.IsShuffled ? upstream.Servers.Shuffle() : upstream.Servers);
         var isOnlyServer = unasked.Count == 1;
         List<Task<CachedResponse?>> attempts = [];
         CachedResponse? result = null;
         while (!IsGood(result) && !limit.IsCancellationRequested && unasked.TryDequeue(out var server))
         {
-            var attempt = TryAskAsync(server, query, limit.Token);
+            var attempt = TryAskAsync(upstream, server, query, limit.Token);
             attempts.Add(attempt);
             var first = Task.WhenAny(attempts);
             await ((Task)first.WaitAsync(NextAttemptDelay, time, limit.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -176,16 +186,16 @@ public sealed class Forwarder(IReadOnlyList<IPEndPoint> servers, INameServerClie
         response is { Code: not (ResponseCode.ServFail or ResponseCode.Refused) };
 
     /// <returns>Null if the server fails, or the wait is cancelled.</returns>
-    private async Task<CachedResponse?> TryAskAsync(IPEndPoint server, Query query, CancellationToken cancellationToken)
+    private async Task<CachedResponse?> TryAskAsync(Upstream upstream, IPEndPoint server, Query query, CancellationToken cancellationToken)
     {
         try
         {
-            var packet = await client.AskAsync(server, query, cancellationToken);
+            var packet = await (upstream.Client ?? client).AskAsync(server, query, cancellationToken);
             return ResponseReader.Records(packet, query.Question.Length) is { } records
                 ? new CachedResponse(packet, records, time.GetTimestamp())
                 : null;
         }
-        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
+        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or AuthenticationException)
         {
             log.NoAnswer(server.ToString(), e.Message);
             return null;

@@ -22,15 +22,18 @@ public interface INameServerClient
 /// </summary>
 public sealed class NameServerClient : INameServerClient
 {
+    private readonly TcpNameServerClient _tcp = new();
+
     public async Task<byte[]> AskAsync(IPEndPoint server, Query query, CancellationToken cancellationToken)
     {
-        var message = Message(query, (ushort)RandomNumberGenerator.GetInt32(ushort.MaxValue + 1));
-        var response = await AskUdpAsync(server, message, query, cancellationToken);
-        return ResponseReader.IsTruncated(response) ? await AskTcpAsync(server, message, query, cancellationToken) : response;
+        var response = await AskUdpAsync(server, Message(query), query, cancellationToken);
+        return ResponseReader.IsTruncated(response) ? await _tcp.AskAsync(server, query, cancellationToken) : response;
     }
 
-    private static byte[] Message(Query query, ushort id)
+    /// <summary>The query as a message with a new ID.</summary>
+    internal static byte[] Message(Query query)
     {
+        var id = (ushort)RandomNumberGenerator.GetInt32(ushort.MaxValue + 1);
         var message = ResponseWriter.Empty(query with { Id = id, RecursionDesired = true }, ResponseCode.NoError);
         (message[2], message[3]) = (1, 0);
         if (query.WantsSignatures) message[^4] = 0x80;
@@ -50,20 +53,6 @@ public sealed class NameServerClient : INameServerClient
         }
     }
 
-    private static async Task<byte[]> AskTcpAsync(IPEndPoint server, byte[] message, Query query, CancellationToken cancellationToken)
-    {
-        using var socket = new Socket(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync(server, cancellationToken);
-        await using var stream = new NetworkStream(socket);
-        var size = new byte[2];
-        BinaryPrimitives.WriteUInt16BigEndian(size, (ushort)message.Length);
-        await stream.WriteAsync((byte[])[.. size, .. message], cancellationToken);
-        await stream.ReadExactlyAsync(size, cancellationToken);
-        var response = new byte[BinaryPrimitives.ReadUInt16BigEndian(size)];
-        await stream.ReadExactlyAsync(response, cancellationToken);
-        return IsAnswer(response, message, query) ? response : throw new IOException("the response belongs to another query");
-    }
-
-    private static bool IsAnswer(ReadOnlySpan<byte> response, byte[] message, Query query) =>
+    internal static bool IsAnswer(ReadOnlySpan<byte> response, byte[] message, Query query) =>
         ResponseReader.IsAnswerTo(response, BinaryPrimitives.ReadUInt16BigEndian(message), query.Question.Span);
 }

@@ -15,6 +15,12 @@ internal sealed class Upstream(IReadOnlyList<IPEndPoint> servers)
     /// <summary>In the order in which they are asked.</summary>
     public IReadOnlyList<IPEndPoint> Servers => _servers;
 
+    /// <summary>Null for UDP, with TCP for long responses.</summary>
+    public INameServerClient? Client { get; init; }
+
+    /// <summary>Whether each query asks the servers in a random order instead.</summary>
+    public bool IsShuffled { get; init; }
+
     /// <summary>Whether to warn that none of the servers answers. True at most once a minute.</summary>
     public bool TakeWarning(TimeProvider time)
     {

@@ -87,16 +87,9 @@ public sealed record ClusterRecords(string Domain)
     {
         IReadOnlyList<DnsRecord> found = [.. records.Where(r => r.Type == type || type == RecordType.ANY).Take(maxRecords)];
         if (found.Count == 0) return Nothing(ResponseCode.NoError);
-        var targets = type == RecordType.SRV && found.Count < maxRecords ? found.Select(TargetOf).OfType<string>().Distinct() : [];
+        var targets = type == RecordType.SRV && found.Count < maxRecords ? found.Select(r => r.Target).OfType<string>().Distinct() : [];
         var addresses = targets.SelectMany(t => RecordsOf(t) ?? []).Where(r => r.Type is RecordType.A or RecordType.AAAA);
         return new Answer(ResponseCode.NoError, found) { Additional = [.. addresses.Take(maxRecords)] };
-    }
-
-    private static string? TargetOf(DnsRecord service)
-    {
-        const int target = 6;
-        var offset = target;
-        return WireName.TryRead(service.Data, ref offset, out var name) ? name : null;
     }
 
     private Answer Follow(DnsRecord alias, RecordType type, int maxRecords)
@@ -126,7 +119,7 @@ public sealed record ClusterRecords(string Domain)
             ["dns-version"] => [DnsRecord.Text(name, SpecificationVersion)],
             ["dns"] or ["svc"] or ["pod"] or [_, "pod"] => [],
             ["ns", "dns"] => NameServers(name),
-            [var address, _, "pod"] => PodRecord(name, address),
+            [var address, _, "pod"] => PodRecords(name, address),
             [var ns, "svc"] => Namespaces.ContainsKey(ns) ? [] : null,
             [.., var service, var ns, "svc"] => Services.GetValueOrDefault($"{service}.{ns}")?.Find(name, type, maxRecords),
             _ => null,
@@ -141,11 +134,13 @@ public sealed record ClusterRecords(string Domain)
     ];
 
     /// <summary>Any address has a name like <c>10-244-1-7.default.pod</c>. The specification requires this for old clients.</summary>
-    private static IReadOnlyList<DnsRecord>? PodRecord(string name, string label)
+    private static IReadOnlyList<DnsRecord>? PodRecords(string name, string label)
     {
         var text = label.Count(c => c == '-') == 3 && !label.Contains("--", StringComparison.Ordinal)
             ? label.Replace('-', '.')
             : label.Replace('-', ':');
-        return IPAddress.TryParse(text, out var address) ? [DnsRecord.Address(name, address)] : null;
+        return IPAddress.TryParse(text, out var address)
+            ? [DnsRecord.Address(name, address), DnsRecord.Service(name, 0, 100, name)]
+            : null;
     }
 }

@@ -50,6 +50,7 @@ public sealed class ServiceRecords
     public IReadOnlyList<DnsRecord>? Find(string name, RecordType type = RecordType.A, int maxRecords = int.MaxValue) =>
         _names.GetValueOrDefault(name) switch
         {
+            null when type is RecordType.A or RecordType.AAAA => AddressesOfPort(name, maxRecords),
             null => FindPort(name, maxRecords),
             not [{ Type: RecordType.CNAME }] when type == RecordType.SRV => AllPortsOf(name, maxRecords),
             var records => records,
@@ -150,6 +151,11 @@ public sealed class ServiceRecords
         var records = Services(name, targets, named.Sum(p => p.Hosts.Count), maxRecords);
         return records.Count > 0 ? records : null;
     }
+
+    /// <summary>As in CoreDNS, the name of a port also has the addresses of its targets.</summary>
+    private List<DnsRecord>? AddressesOfPort(string name, int maxRecords) => FindPort(name, maxRecords)?
+        .Select(service => service.Target).Distinct().SelectMany(host => _names[host!]).Select(a => a with { Name = name })
+        .DistinctBy(address => new IPAddress(address.Data)).ToList();
 
     private static EndpointPort? FirstAtOrAfter(EndpointPort[] sorted, EndpointPort wanted)
     {

@@ -71,9 +71,9 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
         var lookup = new Lookup(snapshot, Settings(), client, limit, Aliases: 0);
         var result = await ResolveAsync(query, lookup, cancellationToken);
         var response = result.Packet ?? Write(query, result.Answer!, limit);
-        if (response.Length > limit) response = ResponseWriter.Truncated(query);
+        if (response.Length > limit) response = ResponseWriter.Shorten(query, response, limit);
         metrics.Answered((result.Zone, result.Plugin), isUdp, query, packet.Length, response, time.GetElapsedTime(started));
-        if (lookup.BlockOf(query).LogsQueries)
+        if (lookup.BlockOf(query).Logs is [_, ..] logs && logs.Any(rule => rule.Covers(query.Name, response)))
             Log?.Answered(client, query.Type, Uri.EscapeDataString(query.Name), ResponseReader.Code(response));
         return response;
     }
@@ -82,10 +82,10 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
     private async ValueTask<Result> ResolveAsync(Query query, Lookup lookup, CancellationToken cancellationToken)
     {
         var block = lookup.BlockOf(query);
-        if (lookup.Aliases > MaxAliases || block.Rewrite(query.Name) is not { } name)
-            return new(block.Zone, "rewrite", new Answer(ResponseCode.ServFail, []));
-        if (name == query.Name) return await FindAsync(query, block, lookup, cancellationToken);
-        var asked = query.For(name);
+        var (name, type) = block.Rewrite(query.Name, query.Type);
+        if (lookup.Aliases > MaxAliases || name is null) return new(block.Zone, "rewrite", new Answer(ResponseCode.ServFail, []));
+        if (name == query.Name && type == query.Type) return await FindAsync(query, block, lookup, cancellationToken);
+        var asked = Query.For(name, type);
         var result = await FindAsync(asked, block, lookup, cancellationToken);
         var answer = result.Answer ?? ResponseReader.AnswerOf(result.Packet!, asked.Question.Length, MostTargetRecords);
         return new(result.Zone, result.Plugin, Renamed(answer, name, query.Name));
@@ -112,7 +112,7 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
         if (Array.Find(block.Forwards, f => f.Covers(query.Name)) is not { } rule)
             return ResponseWriter.Empty(query, ResponseCode.ServFail);
         using var slot = MultiTenant ? _forwarded.TryTake(client) ?? _reserve.TryTake(client) : null;
-        if (slot is not null || !MultiTenant) return await forwarder.AskAsync(query, rule.Upstream, block.MaxAge, cancellationToken);
+        if (slot is not null || !MultiTenant) return await forwarder.AskAsync(query, rule.Upstream, block.Cache, cancellationToken);
         forwarder.Counts.CountRejected();
         return ResponseWriter.Empty(query, ResponseCode.ServFail);
     }
@@ -121,7 +121,7 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
     private async ValueTask<Answer> WithTargetAsync(Answer answer, Query query, Lookup lookup, CancellationToken cancellationToken)
     {
         if (answer.ExternalTarget is not { } target || query.Type is not (RecordType.A or RecordType.AAAA)) return answer;
-        var asked = query.For(target);
+        var asked = Query.For(target, query.Type);
         var result = await ResolveAsync(asked, lookup with { Aliases = lookup.Aliases + 1 }, cancellationToken);
         var found = result.Answer ?? new Answer(ResponseReader.Code(result.Packet),
             ResponseReader.Addresses(result.Packet!, asked.Question.Length, MostTargetRecords));

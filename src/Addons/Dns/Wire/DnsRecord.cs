@@ -9,6 +9,16 @@ namespace MiniKube.Addons.Dns.Wire;
 /// <param name="Data">As in a message, without compression.</param>
 public sealed record DnsRecord(string Name, RecordType Type, byte[] Data)
 {
+    /// <summary>The host of an SRV record.</summary>
+    public string? Target
+    {
+        get
+        {
+            var offset = 6; // behind the priority, the weight and the port
+            return WireName.TryRead(Data, ref offset, out var name) ? name : null;
+        }
+    }
+
     public static DnsRecord Address(string name, IPAddress address) =>
         new(name, address.AddressFamily == AddressFamily.InterNetwork ? RecordType.A : RecordType.AAAA, address.GetAddressBytes());
 

@@ -55,8 +55,9 @@ public sealed record Query(ushort Id, string Name, RecordType Type, ReadOnlyMemo
         return WithExtension(query, bytes, offset);
     }
 
-    /// <summary>A query of the same type for another name.</summary>
-    internal Query For(string name) => new(0, name, Type, (byte[])[.. WireName.Encode(name), .. Question.Span[^4..]]);
+    /// <summary>A query for another name or type.</summary>
+    internal static Query For(string name, RecordType type) =>
+        new(0, name, type, (byte[])[.. WireName.Encode(name), (byte)((int)type >> 8), (byte)type, 0, 1]);
 
     /// <summary>Reads the OPT record, which clients put first after the question.</summary>
     private static Query WithExtension(Query query, ReadOnlySpan<byte> packet, int offset)

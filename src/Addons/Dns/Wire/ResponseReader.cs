@@ -16,6 +16,8 @@ public static class ResponseReader
 
     public static ResponseCode Code(ReadOnlySpan<byte> packet) => (ResponseCode)(packet[3] & 0x0F);
 
+    public static bool HasAnswers(ReadOnlySpan<byte> packet) => BinaryPrimitives.ReadUInt16BigEndian(packet[6..]) > 0;
+
     public static bool IsTruncated(ReadOnlySpan<byte> packet) => (packet[2] & 2) != 0;
 
     /// <summary>Whether a packet is a response to a query with this ID and question.</summary>

@@ -12,8 +12,8 @@ public static class ResponseWriter
     private static byte[]? _buffer;
 
     /// <param name="ttl">Of all records, in seconds.</param>
-    /// <param name="limit">The largest response, in bytes. If the answer is longer, the response is empty and tells the client to ask over
-    /// TCP.</param>
+    /// <param name="limit">The largest response, in bytes. If the answer is longer, the response has the records that fit, and tells the
+    /// client to ask over TCP. Some resolvers, such as that of an older Alpine, cannot do that and use these records.</param>
     /// <param name="rotation">How many places the records are moved, so that clients that take the first one take different ones.</param>
     public static byte[] Write(Query query, Answer answer, uint ttl, int limit, int rotation = 0)
     {
@@ -21,9 +21,15 @@ public static class ResponseWriter
         var packet = new PacketWriter(buffer.AsSpan(0, Math.Min(limit, buffer.Length) - (query.IsExtended ? OptSize : 0)));
         Start(ref packet, query, answer.Code, isAuthoritative: true);
         for (var i = 0; i < answer.Records.Count; i++)
+        {
+            var before = packet.Length;
             packet.Record(query, answer.Records[HasOrder(answer) ? i : (i + rotation) % answer.Records.Count], ttl);
+            if (packet.IsFull) return Cut(query, buffer, before, answers: i, isTruncated: true);
+        }
+
+        var answered = packet.Length;
         if (answer.Authority is { } authority) packet.Record(query, authority, ttl);
-        if (packet.IsFull) return Truncated(query);
+        if (packet.IsFull) return Cut(query, buffer, answered, answer.Records.Count, isTruncated: true);
         var (end, additional) = (packet.Length, answer.Additional.Count);
         foreach (var record in answer.Additional) packet.Record(query, record, ttl);
         if (packet.IsFull) (additional, packet.Length) = (0, end);
@@ -43,12 +49,17 @@ public static class ResponseWriter
         return Finish(query, buffer, packet.Length);
     }
 
-    /// <summary>Tells the client to ask again over TCP.</summary>
-    public static byte[] Truncated(Query query)
+    /// <summary>Cuts the response of another name server down to the answers that fit, as <see cref="Write"/> does.</summary>
+    public static byte[] Shorten(Query query, byte[] response, int limit)
     {
-        var response = Empty(query, ResponseCode.NoError);
-        response[2] |= 2;
-        return response;
+        var all = BinaryPrimitives.ReadUInt16BigEndian(response.AsSpan(6));
+        var room = limit - (query.IsExtended ? OptSize : 0);
+        var ends = ResponseReader.Records(response, query.Question.Length)?.Take(all).Select(r => r.DataOffset + r.DataLength);
+        var fitting = ends?.TakeWhile(end => end <= room).ToList() ?? [];
+
+        // A client needs the other sections only for a negative answer, and for signatures.
+        var isTruncated = fitting.Count < all || all == 0 || query.WantsSignatures;
+        return Cut(query, response, fitting.LastOrDefault(Query.HeaderSize + query.Question.Length), fitting.Count, isTruncated);
     }
 
     /// <summary>The response to a packet that is not a query.</summary>
@@ -59,6 +70,15 @@ public static class ResponseWriter
         response[2] = (byte)(0x80 | (packet[2] & 0x79));
         response[3] = (byte)code;
         return response;
+    }
+
+    /// <summary>Ends a response behind some of its answers.</summary>
+    private static byte[] Cut(Query query, byte[] response, int length, int answers, bool isTruncated)
+    {
+        if (isTruncated) response[2] |= 2;
+        BinaryPrimitives.WriteUInt16BigEndian(response.AsSpan(6), (ushort)answers);
+        response.AsSpan(8, 4).Clear();
+        return Finish(query, response, length);
     }
 
     /// <summary>An alias must come before the records of its target.</summary>
