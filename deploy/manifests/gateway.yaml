@@ -15,17 +15,27 @@ rules:
 - {apiGroups: [networking.k8s.io], resources: [ingressclasses, ingresses], verbs: [list, watch]}
 - {apiGroups: [networking.k8s.io], resources: [ingresses/status], verbs: [update]}
 - apiGroups: [gateway.networking.k8s.io]
-  resources: [backendtlspolicies, gatewayclasses, gateways, httproutes, referencegrants]
+  resources:
+    [backendtlspolicies, gatewayclasses, gateways, listenersets, referencegrants, grpcroutes, httproutes, tcproutes, tlsroutes, udproutes]
   verbs: [list, watch]
-- {apiGroups: [gateway.networking.k8s.io], resources: [gatewayclasses/status, gateways/status, httproutes/status], verbs: [update]}
+- apiGroups: [gateway.networking.k8s.io]
+  resources:
+    [backendtlspolicies/status, gatewayclasses/status, gateways/status, listenersets/status,
+     grpcroutes/status, httproutes/status, tcproutes/status, tlsroutes/status, udproutes/status]
+  verbs: [update]
 - apiGroups: [apiextensions.k8s.io]
   resources: [customresourcedefinitions]
   resourceNames:
   - backendtlspolicies.gateway.networking.k8s.io
   - gatewayclasses.gateway.networking.k8s.io
   - gateways.gateway.networking.k8s.io
+  - grpcroutes.gateway.networking.k8s.io
   - httproutes.gateway.networking.k8s.io
+  - listenersets.gateway.networking.k8s.io
   - referencegrants.gateway.networking.k8s.io
+  - tcproutes.gateway.networking.k8s.io
+  - tlsroutes.gateway.networking.k8s.io
+  - udproutes.gateway.networking.k8s.io
   verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -57,7 +67,11 @@ kind: ClusterRole
 metadata: {name: "system:controller:gateway-addon-controller"}
 rules:
 - {apiGroups: [networking.k8s.io], resources: [ingresses/status], verbs: [update]}
-- {apiGroups: [gateway.networking.k8s.io], resources: [gatewayclasses/status, gateways/status, httproutes/status], verbs: [update]}
+- apiGroups: [gateway.networking.k8s.io]
+  resources:
+    [backendtlspolicies/status, gatewayclasses/status, gateways/status, listenersets/status,
+     grpcroutes/status, httproutes/status, tcproutes/status, tlsroutes/status, udproutes/status]
+  verbs: [update]
 - {apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: [create]}
 - apiGroups: [rbac.authorization.k8s.io]
   resources: [roles, rolebindings]
@@ -116,6 +130,8 @@ template:
     - name: gateway
       image: $(IMAGE)
       command: [mk-gateway]
+      env:
+      - {name: SSL_CERT_FILE, value: /etc/ssl/certs/ca-certificates.crt}
       startupProbe: {httpGet: {path: /readyz, port: 10254}, periodSeconds: 1, failureThreshold: 300}
       readinessProbe: {httpGet: {path: /readyz, port: 10254}, timeoutSeconds: 5}
       livenessProbe: {httpGet: {path: /livez, port: 10254}, timeoutSeconds: 5, periodSeconds: 30}
@@ -132,5 +148,8 @@ template:
         capabilities: {drop: [ALL]}
       volumeMounts:
       - {name: dotnet, mountPath: /usr/share/dotnet, readOnly: true}
+      - {name: authorities, mountPath: /etc/ssl/certs, readOnly: true}
     volumes:
+    # For a BackendTLSPolicy with `wellKnownCACertificates: System`.
+    - {name: authorities, hostPath: {path: /etc/ssl/certs, type: DirectoryOrCreate}}
     - {name: dotnet, hostPath: {path: $(DOTNET_ROOT), type: Directory}}

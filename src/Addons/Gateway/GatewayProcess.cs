@@ -1,6 +1,8 @@
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Gateway.Planning;
+using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Addons.Gateway.Serving;
 using MiniKube.Addons.Gateway.Watching;
 using MiniKube.Machinery.Client.Events;
@@ -18,7 +20,7 @@ namespace MiniKube.Addons.Gateway;
 internal sealed class GatewayProcess : IAsyncDisposable
 {
     private readonly ClusterWatcher _watcher;
-    private readonly BackendForwarder _forwarder;
+    private readonly BackendClients _clients = new();
     private readonly SettingsWatcher _settings;
     private readonly RequestRecorder _recorder;
     private readonly EventRecorder _events;
@@ -31,11 +33,12 @@ internal sealed class GatewayProcess : IAsyncDisposable
     {
         var (time, log) = (TimeProvider.System, logs.CreateLogger("gateway"));
         _watcher = new ClusterWatcher(client, time, logs);
-        _forwarder = new BackendForwarder(_watcher.Endpoints, time, log);
         _events = new EventRecorder(client, GatewayDemand.AddonName, null, time, log);
         _settings = new SettingsWatcher(client, _events, time, log);
         _recorder = new RequestRecorder(Metrics, time, logs.CreateLogger("access"));
-        Servers = new PortServers(addressOf, new RequestHandler(_forwarder, _recorder, () => _settings.Current), log);
+        var handler = new RequestHandler(new BackendForwarder(_watcher.Endpoints, _clients, time, log), new LoginCheck(_clients, log),
+            new MirrorSender(_watcher.Endpoints, _clients), _recorder, () => _settings.Current);
+        Servers = new PortServers(addressOf, handler, _watcher.Endpoints, log);
         _statuses = new StatusWriter(client, _events, time, log);
         _elector = new LeaderElector(client, new LeaderElectionOptions
         {
@@ -57,6 +60,7 @@ internal sealed class GatewayProcess : IAsyncDisposable
     {
         if (!IPAddress.TryParse(options.BindAddress, out var address))
             throw new FlagException($"--bind-address: \"{options.BindAddress}\" is not an IP address");
+        if (address.Equals(IPAddress.Any) && Socket.OSSupportsIPv6) address = IPAddress.IPv6Any;
         var settings = new KubeClientOptions { UserAgent = GatewayDemand.AddonName, LoggerFactory = logs, Qps = 50 }.WithQuickPings();
         await using var client = options.Kubeconfig.Length > 0
             ? KubeClient.FromKubeConfig(options.Kubeconfig, settings)
@@ -81,7 +85,7 @@ internal sealed class GatewayProcess : IAsyncDisposable
     {
         await Servers.DisposeAsync();
         await _watcher.DisposeAsync();
-        _forwarder.Dispose();
+        _clients.Dispose();
     }
 
     /// <summary>A status is written only when this process serves what it reports, and clients can reach the add-on.</summary>
@@ -90,7 +94,10 @@ internal sealed class GatewayProcess : IAsyncDisposable
         if (!_isReady && !hasAllSecrets) return;
         await _settings.WaitForFirstReadAsync(cancellationToken);
         await Servers.ApplyAsync(plan.Ports, cancellationToken);
-        _recorder.Keep(plan.Ports.Values.SelectMany(port => port.Sources));
+        await Servers.ApplyAsync(plan.UdpPorts);
+        var routes = plan.Ports.Values.SelectMany(port => port.Routes).ToList();
+        _recorder.Keep(routes.SelectMany(route => (RouteSource[])[route.Source, route.Canary?.Source ?? route.Source]));
+        _clients.Keep(routes.SelectMany(route => route.Targets).SelectMany(target => target.Verifications));
         _isReady = true;
         if (hasAllSecrets && !_watcher.AwaitsReadyPod) _statuses.Publish(plan);
     }

@@ -71,7 +71,7 @@ public sealed class AnnotationDialectTests
     public void Rules_about_encryption_and_routing_and_unknown_ones_are_recognized() => Assert.All("""
         a-future-rule=true
         a-future-rule=false
-        canary=true & canary-weight=0
+        canary=perhaps
         ssl-passthrough=true
         ssl-ciphers=ECDHE-RSA-AES256-GCM-SHA384
         proxy-ssl-secret=default/ca
@@ -130,6 +130,7 @@ public sealed class AnnotationDialectTests
         auth-realm=Staff & auth-response-headers=X-User
         limit-whitelist=10.0.0.0/8 & limit-rps=5
         cors-allow-origin=* & cors-allow-headers=Authorization & cors-allow-credentials=true
+        canary=true & canary-weight=10 & canary-by-header=X-Canary
         proxy-ssl-verify=off & ssl-passthrough=false & canary=false & canary-weight=0
         proxy-read-timeout=3600 & proxy-buffer-size=16k & proxy-request-buffering=off & service-upstream=true & custom-http-errors=404
         affinity=cookie & session-cookie-name=route & upstream-hash-by=$remote_addr & enable-cors=true & proxy-http-version=1.1

@@ -38,8 +38,9 @@ public sealed partial class GatewayPlanTests
     }
 
     [Theory]
-    [InlineData("HTTPRouteRequestMirror", "filters: [{type: RequestMirror}]")]
-    [InlineData("HTTPRouteCORS", "filters: [{type: CORS}]")]
+    [InlineData("HTTPRouteRequestMirror", "filters: [{type: RequestMirror, requestMirror: {backendRef: {name: a, port: 80}}}]")]
+    [InlineData("HTTPRouteCORS", "filters: [{type: CORS, cors: {}}]")]
+    [InlineData("HTTPRouteExternalAuth", "filters: [{type: ExternalAuth}]")]
     [InlineData("HTTPRouteRetry", "retry: {attempts: 2}")]
     [InlineData("HTTPRouteNamedRouteRule", "name: first")]
     [InlineData("HTTPRouteBackendTimeout", "timeouts: {backendRequest: 1s}")]
@@ -48,7 +49,7 @@ public sealed partial class GatewayPlanTests
     public void The_class_lists_a_feature_exactly_if_a_route_may_use_it(string feature, string rule)
     {
         var plan = Plan(Parse(GatewayWith(Http), Route("web", "- " + rule)));
-        var isAccepted = Updated<Addons.Gateway.Planning.HttpRoute>(plan).Status!.Parents.Single().Conditions[0].Status == "True";
+        var isAccepted = Updated<Addons.Gateway.Planning.RouteObject>(plan).Status!.Parents.Single().Conditions[0].Status == "True";
         Assert.Equal(isAccepted, Updated<GatewayClass>(plan).Status!.SupportedFeatures!.Any(f => f.Name == feature));
     }
 

@@ -28,7 +28,7 @@ public sealed partial class GatewayPlanTests
         Assert.Equal("Accepted=True Programmed=True", Summary(gateway.Conditions));
         Assert.Equal("Accepted=True Conflicted=False ResolvedRefs=True Programmed=True", Summary(gateway.Listeners[0].Conditions));
         Assert.Equal(("192.0.2.7", 1), (gateway.Addresses.Single().Value, gateway.Listeners[0].AttachedRoutes));
-        Assert.Equal("Accepted=True ResolvedRefs=True", Summary(Updated<HttpRoute>(plan).Status!.Parents.Single().Conditions));
+        Assert.Equal("Accepted=True ResolvedRefs=True", Summary(Updated<RouteObject>(plan).Status!.Parents.Single().Conditions));
 
         Assert.Empty(Plan([.. objects.Select(o => plan.Updates.GetValueOrDefault(o.Uid) ?? o)], DateTimeOffset.UtcNow).Updates);
     }
@@ -52,12 +52,12 @@ public sealed partial class GatewayPlanTests
               - {parentRef: {name: main}, controllerName: mk.dev/gateway}
               - {parentRef: {name: far}, controllerName: example.com/other}
             """));
-        Assert.Equal("example.com/other", Assert.Single(Updated<HttpRoute>(plan).Status!.Parents).ControllerName);
+        Assert.Equal("example.com/other", Assert.Single(Updated<RouteObject>(plan).Status!.Parents).ControllerName);
     }
 
     [Theory]
-    [InlineData("{filters: [{type: RequestMirror}]}", "Accepted UnsupportedValue", "unsupported filter: RequestMirror")]
-    [InlineData("{retry: {attempts: 2}}", "Accepted UnsupportedValue", "rules[0]: unsupported field: retry")]
+    [InlineData("{filters: [{type: ExternalAuth}]}", "Accepted UnsupportedValue", "unsupported filter: ExternalAuth")]
+    [InlineData("{retry: {budget: 2}}", "Accepted UnsupportedValue", "rules[0]: unsupported field: budget")]
     [InlineData("{sessionPersistence: {}}, {}", "PartiallyInvalid UnsupportedValue", "Dropped Rule: rules[0]: unsupported field: session")]
     [InlineData("{matches: [{path: {type: RegularExpression, value: '('}}]}", "Accepted UnsupportedValue", "rules[0]")]
     [InlineData("{filters: [{type: RequestHeaderModifier, requestHeaderModifier: {set: [{name: a, value: \"b\\r\\nc: d\"}]}}]}",
@@ -70,7 +70,7 @@ public sealed partial class GatewayPlanTests
     public void The_problem_of_a_rule_is_named(string rules, string condition, string message)
     {
         var plan = Plan(Parse(GatewayWith(Http), Route("web", $"  [{rules}]")));
-        AssertHas(Updated<HttpRoute>(plan).Status!.Parents.Single().Conditions, condition, message);
+        AssertHas(Updated<RouteObject>(plan).Status!.Parents.Single().Conditions, condition, message);
     }
 
     [Theory]
@@ -86,12 +86,12 @@ public sealed partial class GatewayPlanTests
         var plan = Plan(Parse("{kind: Namespace, metadata: {name: team, labels: {a: b}}}",
             GatewayWith($"{{name: http, protocol: HTTP, {listener}}}"),
             Object("HTTPRoute", ns + "/web", $"parentRefs: [{{name: main, namespace: default, {parent}}}]\nhostnames: [shop.test]")));
-        Assert.Equal(reason, Updated<HttpRoute>(plan).Status!.Parents.Single().Conditions[0].Reason);
+        Assert.Equal(reason, Updated<RouteObject>(plan).Status!.Parents.Single().Conditions[0].Reason);
         Assert.Equal(reason == "Accepted" ? 1 : 0, Updated<GatewayObject>(plan).Status!.Listeners[0].AttachedRoutes);
     }
 
     [Theory]
-    [InlineData("port: 81, protocol: TCP", "Accepted UnsupportedProtocol", "TCP")]
+    [InlineData("port: 81, protocol: SCTP", "Accepted UnsupportedProtocol", "SCTP")]
     [InlineData("port: 22, protocol: HTTP", "Accepted PortUnavailable", "port 22")]
     [InlineData("port: 81, protocol: HTTPS, tls: {options: {a: b}}", "Accepted UnsupportedValue", "unsupported field: options")]
     [InlineData("port: 81, protocol: HTTPS, tls: {certificateRefs: [{name: a}]}", "ResolvedRefs InvalidCertificateRef", "not found")]
@@ -107,7 +107,7 @@ public sealed partial class GatewayPlanTests
     }
 
     [Theory]
-    [InlineData("addresses: [{value: 192.0.2.8}]", "Accepted UnsupportedAddress", "unsupported field: addresses")]
+    [InlineData("addresses: [{type: Hostname, value: shop.test}]", "Accepted UnsupportedAddress", "IPAddress")]
     [InlineData("infrastructure: {labels: {a: b}}", "Accepted InvalidParameters", "unsupported field: infrastructure")]
     public void An_unsupported_field_of_a_Gateway_is_named(string field, string condition, string message)
     {
@@ -156,15 +156,15 @@ public sealed partial class GatewayPlanTests
             "IngressClass" => typeof(IngressClass),
             "GatewayClass" => typeof(GatewayClass),
             "Gateway" => typeof(GatewayObject),
-            _ => typeof(HttpRoute),
+            _ => typeof(RouteObject),
         }))];
     }
 
     private static GatewayPlan Plan(List<IKubeObject> objects, DateTimeOffset? now = null)
     {
         var demand = new GatewayDemand([.. objects.OfType<IngressClass>()], objects.OfType<Ingress>(), objects.OfType<GatewayClass>(),
-            objects.OfType<GatewayObject>(), []);
-        return GatewayPlan.For(new ClusterState(demand, [.. objects.OfType<HttpRoute>()], Cache<Service>(), Cache<Namespace>(),
+            objects.OfType<GatewayObject>(), []) { FindNamespace = Cache<Namespace>().Get };
+        return GatewayPlan.For(new ClusterState(demand, [.. objects.OfType<RouteObject>()], Cache<Service>(),
             demand.Secrets.ToDictionary(s => s, _ => new SecretCertificate(null, "not found")), ["192.0.2.7"],
             now ?? DateTimeOffset.UnixEpoch));
 

@@ -126,7 +126,7 @@ public sealed class HttpRouteTests(Backends backends) : GatewayWorld(backends)
         await EventuallyAsync("500", () => AskAsync("http://shop.test/"));
 
         string? Resolved() =>
-            All<HttpRoute>("httproutes").Single().Status?.Parents[0].Conditions.Single(c => c.Type == "ResolvedRefs").Reason;
+            All<RouteObject>("httproutes").Single().Status?.Parents[0].Conditions.Single(c => c.Type == "ResolvedRefs").Reason;
     }
 
     [Fact]

@@ -22,13 +22,14 @@ public sealed class IngressTests(Backends backends) : GatewayWorld(backends)
     }
 
     [Fact]
-    public async Task A_backend_gets_the_path_that_was_matched()
+    public async Task A_backend_gets_the_path_as_it_was_sent_unless_that_has_dot_segments()
     {
         await StartAsync(Ingress("web", Rule("", "Prefix /open a", "Prefix /admin b")));
         await AssertAnswersAsync("""
             http://shop.test/open/../admin => b /admin
             http://shop.test/open/%2e%2E/%61dmin/ => b /admin/
             http://shop.test/open/a%2Fb/%252F => a /open/a%2Fb/%252F
+            http://shop.test/%61dmin/%7euser/a%2fb%c3%a9 => b /%61dmin/%7euser/a%2fb%c3%a9
             """);
     }
 

@@ -1,6 +1,4 @@
 using MiniKube.Gateway.Tests.World;
-using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Types.Networking;
 using static MiniKube.Gateway.Tests.World.Manifests;
 
 namespace MiniKube.Gateway.Tests;
@@ -92,19 +90,12 @@ public sealed class MovedIngressTests(Backends backends) : GatewayWorld(backends
     }
 
     [Fact]
-    public async Task A_canary_is_refused_and_its_main_Ingress_keeps_its_requests_and_its_certificate()
+    public async Task A_certificate_is_chosen_by_its_own_names_if_no_Ingress_lists_the_host()
     {
-        var canary = Ingress("canary", Rule("shop.test", "Prefix / b", "Prefix /new b", "Exact /one b"));
-        await StartAsync(Secret("canary", "canary"), Secret("main", "main"),
-            Nginx("canary: 'true'; canary-weight: '0'", canary) + Tls("hosts: [shop.test], secretName: canary"),
-            Site("shop") + Tls("hosts: [shop.test], secretName: main"));
-        await AssertAnswersAsync("http://shop.test/ => a /\nhttp://shop.test/new => a /new\nhttps://shop.test/one => a /one");
-        Assert.Equal("CN=main", Subject);
-        await EventAsync("nginx.ingress.kubernetes.io/canary. If");
-        await Api.UntilAsync(() => StatusOf("canary")?.Ports is not null && StatusOf("shop")?.Ip is not null, "both statuses");
-
-        IngressLoadBalancerIngress? StatusOf(string name) =>
-            All<Ingress>("ingresses").Single(i => i.Name == name).Status?.LoadBalancer?.Ingress?.Single();
+        using var wildcard = Certificates.Create("wildcard", null, "*.shop.test");
+        await StartAsync(Secret("wildcard", wildcard),
+            Ingress("web", Rule("www.shop.test", "Prefix / a")) + Tls("hosts: [shop.test], secretName: wildcard"));
+        Assert.Equal(("a /", "CN=wildcard"), (await AskAsync("https://www.shop.test/"), Subject));
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using MiniKube.Addons.Gateway.Planning;
 using MiniKube.Gateway.Tests.World;
 using MiniKube.Machinery.Api.Rules;
 using static MiniKube.Gateway.Tests.World.Manifests;
@@ -15,26 +14,6 @@ public sealed class MovedRouteTests(Backends backends) : GatewayWorld(backends)
     [InlineData("nginx.ingress.kubernetes.io/force-ssl-redirect", "true")]
     public void An_annotation_that_only_an_Ingress_honours_closes_a_route(string key, string value) =>
         Assert.Equal([key], IngressAccessControl.UnenforcedOnRoute(new Dictionary<string, string> { [key] = value }));
-
-    [Fact]
-    public async Task A_backend_with_a_BackendTLSPolicy_gets_no_unencrypted_request()
-    {
-        await DefineGatewayApiAsync();
-        await StartAsync(GatewayWith(Http), Route("web", "- " + ToA, "a.test"), Policy("default/tls", "name: a"),
-            Route("other", "- backendRefs: [{name: b, port: 80}]", "b.test"), Policy("default/port", "name: b, sectionName: admin"),
-            Policy("team/foreign", "name: b"));
-        await AssertAnswersAsync("http://a.test/ => 500\nhttp://b.test/ => b /");
-        await EventAsync("BackendTLSPolicy default/tls");
-        await Api.UntilAsync(() => HasCondition("ResolvedRefs", "BackendTLSPolicy default/tls"), "the condition");
-
-        await Api.DeleteAsync("BackendTLSPolicy", "default", "tls");
-        await Api.ApplyAsync(Policy("default/port", "name: b, sectionName: web"));
-        await EventuallyAsync("500", () => AskAsync("http://b.test/"));
-        Assert.Equal("a /", await AskAsync("http://a.test/"));
-
-        static string Policy(string key, string target) => Object("BackendTLSPolicy", key,
-            $"targetRefs: [{{group: '', kind: Service, {target}}}]\nvalidation: {{hostname: inner.test, wellKnownCACertificates: System}}");
-    }
 
     [Fact]
     public async Task A_backend_with_an_unknown_protocol_gets_no_request()
@@ -63,12 +42,8 @@ public sealed class MovedRouteTests(Backends backends) : GatewayWorld(backends)
     public async Task A_refused_Gateway_gets_an_event()
     {
         await DefineGatewayApiAsync();
-        await StartAsync(GatewayWith(Http) + "\n  tls: {backend: {clientCertificateRef: {name: client}}}", Route("web", "- " + ToA));
+        await StartAsync(GatewayWith(Http) + "\n  tls: {backend: {minimumVersion: 2}}", Route("web", "- " + ToA));
         Assert.Equal("404", await AskAsync("http://shop.test/"));
-        await EventAsync("unsupported field: tls");
+        await EventAsync("unsupported field: minimumVersion");
     }
-
-    private bool HasCondition(string type, string text) => All<HttpRoute>("httproutes")
-        .SelectMany(route => route.Status?.Parents ?? []).SelectMany(parent => parent.Conditions)
-        .Any(condition => condition.Type == type && condition.Message.Contains(text, StringComparison.Ordinal));
 }

@@ -19,8 +19,11 @@ internal sealed class GatewayPlan
         };
     }
 
-    /// <summary>By the port on which the pod listens.</summary>
+    /// <summary>By the TCP port on which the pod listens.</summary>
     public Dictionary<int, PortRoutes> Ports { get; }
+
+    /// <summary>Likewise.</summary>
+    public Dictionary<int, ListenerRoutes> UdpPorts { get; } = [];
 
     /// <summary>The objects whose status has to be written, with their new status, by uid.</summary>
     public Dictionary<string, IKubeObject> Updates { get; } = new(StringComparer.Ordinal);
@@ -41,9 +44,10 @@ internal sealed class GatewayPlan
             gateways.Add(new GatewayListeners(gateway, GatewayExposure.Of(gateway, services, state), gateways, state));
 
         // 2. Attach the routes to them.
+        var policies = new TlsPolicies(state);
         foreach (var route in GatewayDemand.ByPrecedence(state.Routes))
         {
-            var status = RouteAttachment.Attach(route, gateways, state);
+            var status = RouteAttachment.Attach(route, gateways, policies, state);
             plan.Update(route with { Status = status }, route.Status ?? new(), status);
             plan.Warn(route, status.Parents.Where(p => p.ControllerName == GatewayDemand.ControllerName).SelectMany(p => p.Conditions));
         }
@@ -51,17 +55,19 @@ internal sealed class GatewayPlan
         // 3. Open the ports, and report on the Gateways, which count their routes.
         foreach (var gateway in gateways)
         {
-            gateway.AddTo(plan.Ports);
+            gateway.AddTo(plan);
             var status = gateway.Status();
             plan.Update(gateway.Gateway with { Status = status }, gateway.Gateway.Status ?? new(), status);
             plan.Warn(gateway.Gateway, status.Conditions);
+            foreach (var set in gateway.Sets) plan.ReportOn(set.Set, set.Status(gateway.WhyUnreachable(set.Listeners), state.Now));
         }
 
         foreach (var gateway in gateways) gateway.AddRefusalsTo(plan.Ports);
+        foreach (var policy in state.Demand.TlsPolicies) plan.ReportOn(policy, policies.StatusOf(policy));
         foreach (var gatewayClass in state.Demand.Classes) plan.ReportOn(gatewayClass, state.Now);
 
         // 4. Ingresses share the ports 80 and 443 with the listeners of the shared Service.
-        var shared = GatewayExposure.Shared([GatewayDemand.HttpPort, GatewayDemand.HttpsPort], state);
+        var shared = GatewayExposure.Shared(GatewayPort.OfIngresses, state);
         if (shared.Conflict is { } conflict) plan.Warnings.AddRange(state.Demand.Ingresses.Select(i => ((IKubeObject)i, conflict)));
         new IngressPlanner(state with { Addresses = shared.Addresses }, plan, ingresses).AddAll();
         return plan;
@@ -79,6 +85,18 @@ internal sealed class GatewayPlan
     {
         var problems = conditions.Where(c => c.Type is "Accepted" or "ResolvedRefs" or "PartiallyInvalid" && c.Reason != c.Type);
         Warnings.AddRange(problems.Select(c => (about, new Problem(c.Reason, c.Message))));
+    }
+
+    private void ReportOn(ListenerSet set, ListenerSetStatus status)
+    {
+        Update(set with { Status = status }, set.Status ?? new(), status);
+        Warn(set, status.Conditions);
+    }
+
+    private void ReportOn(BackendTlsPolicy policy, PolicyStatus status)
+    {
+        Update(policy with { Status = status }, policy.Status ?? new(), status);
+        Warn(policy, status.Ancestors.Where(a => a.ControllerName == GatewayDemand.ControllerName).SelectMany(a => a.Conditions));
     }
 
     private void ReportOn(GatewayClass gatewayClass, DateTimeOffset now)

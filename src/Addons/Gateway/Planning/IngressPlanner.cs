@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -13,6 +14,7 @@ internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, Ingre
     private readonly IReadOnlyDictionary<string, string> _refusals =
         IngressAccessControl.Refusals(state.Demand.Ingresses, key => state.Services.Get(key));
 
+    private readonly CanaryPaths _canaries = new();
     private readonly List<(bool HasRules, Route Route)> _defaults = [];
 
     /// <summary>The last rules of hosts. A restricted default is one, because the rules of broader hosts precede defaults.</summary>
@@ -24,11 +26,12 @@ internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, Ingre
 
     public void AddAll()
     {
+        foreach (var ingress in state.Demand.Ingresses.Where(i => IngressAccessControl.IsCanary(i) && !IsRefused(i))) AddCanary(ingress);
         foreach (var ingress in state.Demand.Ingresses)
         {
             Publish(ingress);
 
-            // A canary has no requests of its own: it only takes a share of its main Ingress's. Without it, that one gets them all.
+            // A canary has no requests of its own: it only takes a share of its main Ingress's.
             if (IngressAccessControl.IsCanary(ingress))
             {
                 continue;
@@ -40,6 +43,7 @@ internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, Ingre
             AddCertificates(ingress);
         }
 
+        plan.Warnings.AddRange(_canaries.Unused);
         foreach (var (host, route) in _otherPortRules.Concat(_lastRules)) routes.Rules.Add(host, route);
 
         // Other hosts go to an Ingress that has nothing but a default backend, if there is one.
@@ -51,17 +55,28 @@ internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, Ingre
 
     private bool IsRefused(Ingress ingress) => _refusals.ContainsKey(ingress.Key);
 
+    private void AddCanary(Ingress ingress)
+    {
+        var settings = IngressSettings.Of(ingress);
+        if (settings.Canary is null) return;
+
+        _canaries.Add(ingress, settings.Canary);
+        var invalid = IngressAccessControl.Ignored(ingress).Where(key => key.Contains("/canary-", StringComparison.Ordinal)).ToList();
+        if (invalid.Count > 0) plan.Warnings.Add((ingress, NginxRoutes.IgnoredAnnotations(invalid, settings)));
+    }
+
     private void Serve(Ingress ingress, IngressSettings settings)
     {
         var own = new NginxRoutes(ingress, settings, state);
         foreach (var rule in ingress.Spec?.Rules ?? [])
         {
             var host = rule.Host ?? "";
-            foreach (var path in rule.Http?.Paths ?? []) AddRule(host, own.To(path.PathType, path.Path ?? "", path.Backend), settings);
+            foreach (var path in rule.Http?.Paths ?? [])
+                AddRule(host, own.To(path.PathType, path.Path ?? "", path.Backend, _canaries.Take(host, path.Path ?? "")), settings);
             if (own.RootRedirect is { } redirect) AddRule(host, redirect, settings);
         }
 
-        if (ingress.Spec?.DefaultBackend is { } backend) AddDefault(ingress, own.To(backend));
+        if (ingress.Spec?.DefaultBackend is { } backend) AddDefault(ingress, own.To(backend, _canaries.Take("", null)));
         else if (own.IsRestricted) RefuseHostsWithoutPaths(ingress);
         foreach (var problem in own.Problems.Distinct()) plan.Warnings.Add((ingress, problem));
         if (state.Demand.IngressClasses.FirstOrDefault(c => c.Name == GatewayDemand.ClassOf(ingress)) is { Spec.Parameters: not null } of)
@@ -139,8 +154,11 @@ internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, Ingre
                 continue;
             }
 
-            foreach (var host in (tls.Hosts ?? []).DefaultIfEmpty(""))
-                plan.Ports[GatewayDemand.HttpsPort].Certificates.Add(host, certificate.Context);
+            var https = plan.Ports[GatewayDemand.HttpsPort];
+            foreach (var host in (tls.Hosts ?? []).DefaultIfEmpty("")) https.Certificates.Add(host, certificate.Context);
+            var ownNames = certificate.Context.TargetCertificate.Extensions.OfType<X509SubjectAlternativeNameExtension>();
+            foreach (var name in ownNames.SelectMany(names => names.EnumerateDnsNames()).Where(name => name.Length > 0))
+                https.CertificatesByOwnNames.Add(name.ToLowerInvariant(), certificate.Context);
         }
     }
 

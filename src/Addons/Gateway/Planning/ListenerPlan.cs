@@ -1,29 +1,46 @@
 using System.Net.Security;
 using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Controllers.Gateways;
 
 namespace MiniKube.Addons.Gateway.Planning;
 
-/// <summary>One listener of a Gateway: whether it is valid, its certificates, and the routes that are attached to it.</summary>
+/// <summary>One listener of a Gateway or a ListenerSet: whether it is valid, its certificates, and the routes that are attached to it.
+/// </summary>
 internal sealed class ListenerPlan
 {
-    private readonly GatewayObject _gateway;
     private readonly ClusterState _state;
+    private readonly Problem? _authorityProblem;
 
-    public ListenerPlan(GatewayObject gateway, Listener listener, ClusterState state)
+    /// <param name="owner">The Gateway itself, or one of its ListenerSets.</param>
+    /// <param name="isShared">Whether the Gateway shares its addresses with the Ingresses.</param>
+    public ListenerPlan(IKubeObject owner, GatewayObject gateway, Listener listener, bool isShared, ClusterState state)
     {
-        (_gateway, Listener, _state) = (gateway, listener, state);
-        Unsupported = FindUnsupported(listener);
-        CertificateProblem = IsTls && Unsupported is null ? ResolveCertificates() : null;
+        (Owner, Listener, _state) = (owner, listener, state);
+        Unsupported = FindUnsupported(listener) ?? (isShared ? FindReserved(listener) : null);
+        CertificateProblem = IsTls && Mode != ListenerMode.Passthrough && Unsupported is null ? ResolveCertificates() : null;
+        var validation = listener.Protocol == "HTTPS" ? ValidationOf(gateway, listener.Port) : null;
+        if (validation is null) return;
+
+        (var authorities, _authorityProblem) = state.FindAuthorities(gateway, validation.CaCertificateRefs, "InvalidCACertificateKind");
+        if (authorities is null) Unsupported ??= new("NoValidCACertificate", _authorityProblem?.Message ?? "caCertificateRefs is empty");
+        else Clients = new ClientValidation(authorities, IsOptional: validation.Mode == "AllowInsecureFallback");
     }
+
+    public IKubeObject Owner { get; }
 
     public Listener Listener { get; }
 
     public string Hostname => Listener.Hostname ?? "";
 
-    public bool IsTls => Listener.Protocol == "HTTPS";
+    public bool IsTls => Listener.Protocol is "HTTPS" or "TLS";
+
+    public ListenerMode Mode => Listener switch
+    {
+        { Protocol: "HTTP" or "HTTPS" } => ListenerMode.Http,
+        { Protocol: "TLS", Tls.Mode: null or "Terminate" } => ListenerMode.Terminate,
+        _ => ListenerMode.Passthrough,
+    };
 
     public Problem? Unsupported { get; }
 
@@ -36,93 +53,95 @@ internal sealed class ListenerPlan
 
     public List<SslStreamCertificateContext> Certificates { get; } = [];
 
+    /// <summary>Null if clients need no certificate, or the authorities are invalid.</summary>
+    public ClientValidation? Clients { get; }
+
     public HostTable<Route> Routes { get; } = new();
 
-    /// <summary>The keys of the accepted HTTPRoutes.</summary>
+    /// <summary>The uids of the accepted routes.</summary>
     public HashSet<string> Attached { get; } = new(StringComparer.Ordinal);
 
-    private bool TakesHttpRoutes => Listener.Protocol is "HTTP" or "HTTPS"
-        && (Listener.AllowedRoutes?.Kinds is not { Count: > 0 } kinds || kinds.Any(IsHttpRoute));
-
-    public bool Allows(HttpRoute route) => TakesHttpRoutes && Listener.AllowedRoutes?.Namespaces switch
+    private string[] KindsOfProtocol => Listener.Protocol switch
     {
-        { From: "All" } => true,
-        { From: "Selector" } allowed =>
-            _state.Namespaces.Get(route.Namespace) is { } ns && allowed.Selector is { } selector && Selects(selector, ns.Labels),
-        null or { From: null or "Same" } => route.Namespace == _gateway.Namespace,
-        _ => false,
+        "HTTP" or "HTTPS" => ["HTTPRoute", "GRPCRoute"],
+        "TLS" or "TCP" or "UDP" => [Listener.Protocol + "Route"],
+        _ => [],
     };
 
-    /// <summary>Why the two cannot share a port; null if they can.</summary>
-    public string? ConflictReason(ListenerPlan other) => other == this || other.Listener.Port != Listener.Port ? null
-        : other.IsTls != IsTls ? "ProtocolConflict" : other.Hostname == Hostname ? "HostnameConflict" : null;
+    private IEnumerable<string> Kinds => Listener.AllowedRoutes?.Kinds is { Count: > 0 } listed
+        ? listed.Where(IsSupported).Select(kind => kind.Kind).Distinct()
+        : KindsOfProtocol;
 
-    /// <param name="ofGateway">Why the whole Gateway is refused, if it is.</param>
-    public ListenerStatus Status(Problem? ofGateway)
+    public bool Allows(RouteObject route) =>
+        Kinds.Contains(route.Kind) && _state.Demand.Includes(Listener.AllowedRoutes?.Namespaces, Owner.Namespace, route.Namespace);
+
+    /// <summary>Why the two cannot share a port; null if they can. The server name tells HTTPS and TLS apart.</summary>
+    public string? ConflictReason(ListenerPlan other)
     {
-        var foreignKinds = (Listener.AllowedRoutes?.Kinds ?? []).Where(k => !IsHttpRoute(k)).Select(k => k.Kind).ToList();
+        if (other == this || GatewayPort.Of(other.Listener) != GatewayPort.Of(Listener)) return null;
+        if (other.Listener.Protocol != Listener.Protocol && !(other.IsTls && IsTls)) return "ProtocolConflict";
+        return other.Hostname == Hostname ? "HostnameConflict" : null;
+    }
+
+    /// <param name="ofOwner">Why the whole Gateway or ListenerSet is refused, if it is.</param>
+    /// <param name="before">The statuses that the owner's listeners have now.</param>
+    public ListenerStatus Status(Problem? ofOwner, IEnumerable<ListenerStatus>? before)
+    {
+        var foreignKinds = (Listener.AllowedRoutes?.Kinds ?? []).Where(k => !IsSupported(k)).Select(k => k.Kind).ToList();
         var kindProblem = foreignKinds.Count == 0 ? null
             : new Problem("InvalidRouteKinds", $"unsupported kind of route: {string.Join(", ", foreignKinds)}");
-        var before = _gateway.Status?.Listeners.FirstOrDefault(l => l.Name == Listener.Name)?.Conditions;
+        var invalid = (Problem ?? ofOwner) is { } problem ? problem with { Reason = "Invalid" } : null;
         return new ListenerStatus
         {
             Name = Listener.Name,
-            SupportedKinds = TakesHttpRoutes ? [new RouteKind { Group = GatewayApi.Group, Kind = "HTTPRoute" }] : [],
+            SupportedKinds = [.. Kinds.Select(kind => new RouteKind { Group = GatewayApi.Group, Kind = kind })],
             AttachedRoutes = Attached.Count,
-            Conditions = new ConditionList(_gateway, before, _state.Now)
-                .Unless("Accepted", Unsupported ?? (Conflict is null ? null : Conflict with { Reason = "PortUnavailable" }))
+            Conditions = new ConditionList(Owner, before?.FirstOrDefault(l => l.Name == Listener.Name)?.Conditions, _state.Now)
+                .Unless("Accepted", Unsupported ?? Conflict)
                 .Add("Conflicted", Conflict is not null, Conflict ?? new Problem("NoConflicts", ""))
-                .Unless("ResolvedRefs", CertificateProblem ?? kindProblem)
-                .Unless("Programmed", (Problem ?? ofGateway) is { } problem ? problem with { Reason = "Invalid" } : null)
+                .Unless("ResolvedRefs", CertificateProblem ?? _authorityProblem ?? kindProblem)
+                .Unless("Programmed", Conflict ?? invalid)
                 .ToList(),
         };
     }
 
-    private static bool IsHttpRoute(RouteKind kind) => kind is { Group: null or GatewayApi.Group, Kind: "HTTPRoute" };
-
-    private static bool Selects(LabelSelector selector, IReadOnlyDictionary<string, string> labels) =>
-        SelectorError(selector) is null && Selector.From(selector).Matches(labels);
-
-    /// <summary>The definitions do not validate selectors.</summary>
-    private static string? SelectorError(LabelSelector? selector)
+    /// <summary>Null if the Gateway asks for no client certificates on the port.</summary>
+    public static FrontendValidation? ValidationOf(GatewayObject gateway, int port)
     {
-        try
-        {
-            _ = Selector.From(selector);
-            return null;
-        }
-        catch (FormatException e)
-        {
-            return e.Message;
-        }
+        var frontend = gateway.Spec!.Tls?.Frontend;
+        return (frontend?.PerPort.FirstOrDefault(own => own.Port == port)?.Tls ?? frontend?.Default)?.Validation;
     }
 
     private static Problem? FindUnsupported(Listener listener) => listener switch
     {
-        { Protocol: not ("HTTP" or "HTTPS") } => new("UnsupportedProtocol", $"unsupported protocol: {listener.Protocol}"),
-        { Protocol: "HTTPS", Port: GatewayDemand.HttpPort } => new("PortUnavailable", "port 80 is reserved for HTTP"),
-        { Protocol: "HTTP", Port: GatewayDemand.HttpsPort } => new("PortUnavailable", "port 443 is reserved for HTTPS"),
-        _ when GatewayDemand.IsReserved(listener.Port) => new("PortUnavailable", $"port {listener.Port} is reserved for the nodes"),
-        { Tls.Mode: not (null or "Terminate") } => new("UnsupportedValue", $"unsupported tls.mode: {listener.Tls.Mode}"),
-        _ when SelectorError(listener.AllowedRoutes?.Namespaces?.Selector) is { } error =>
+        { Protocol: not ("HTTP" or "HTTPS" or "TLS" or "TCP" or "UDP") } =>
+            new("UnsupportedProtocol", $"unsupported protocol: {listener.Protocol}"),
+        { Tls.Mode: not (null or "Terminate") } and not { Protocol: "TLS", Tls.Mode: "Passthrough" } =>
+            new("UnsupportedValue", $"unsupported tls.mode: {listener.Tls.Mode}"),
+        _ when GatewayApi.SelectorError(listener.AllowedRoutes?.Namespaces?.Selector) is { } error =>
             new("UnsupportedValue", $"allowedRoutes.namespaces.selector: {error}"),
         _ => Problem.OfUnknown("UnsupportedValue", listener, listener.Tls, listener.AllowedRoutes, listener.AllowedRoutes?.Namespaces),
     };
+
+    private static Problem? FindReserved(Listener listener) => listener switch
+    {
+        { Protocol: not ("HTTP" or "UDP"), Port: GatewayDemand.HttpPort } => new("PortUnavailable", "port 80 is reserved for HTTP"),
+        { Protocol: "HTTP" or "TCP", Port: GatewayDemand.HttpsPort } => new("PortUnavailable", "port 443 is reserved for HTTPS and TLS"),
+        _ when GatewayPort.Of(listener).IsReserved => new("PortUnavailable", $"port {listener.Port} is reserved for the nodes"),
+        _ => null,
+    };
+
+    private bool IsSupported(RouteKind kind) => kind.Group is null or GatewayApi.Group && KindsOfProtocol.Contains(kind.Kind);
 
     private Problem? ResolveCertificates()
     {
         foreach (var reference in Listener.Tls?.CertificateRefs ?? [])
         {
-            var ns = reference.Namespace ?? _gateway.Namespace;
-            if (!GatewayApi.IsSecret(reference))
-                return new("InvalidCertificateRef", $"unsupported kind of certificate: {reference.Group}/{reference.Kind}");
-            if (!_state.Demand.MayUse(_gateway, reference))
-                return new("RefNotPermitted", $"no ReferenceGrant permits the reference to Secret {ns}/{reference.Name}");
-            var certificate = _state.Certificates.GetValueOrDefault((ns, reference.Name));
-            if (certificate?.Context is null) return new("InvalidCertificateRef", certificate?.Error ?? "the Secret has no name");
-            Certificates.Add(certificate.Context);
+            var (certificate, problem) = _state.FindCertificate(Owner, reference, "InvalidCertificateRef");
+            if (certificate is null) return problem;
+            Certificates.Add(certificate);
         }
 
-        return Certificates.Count == 0 ? new("InvalidCertificateRef", "an HTTPS listener needs tls.certificateRefs") : null;
+        return Certificates.Count == 0 ? new("InvalidCertificateRef", "a listener that ends TLS needs tls.certificateRefs") : null;
     }
 }

@@ -19,11 +19,13 @@ internal sealed class NginxRoutes
     private readonly IngressSettings _settings;
     private readonly Route _common;
     private readonly IReadOnlyList<RouteFilter> _filters;
+    private readonly CorsPolicy? _cors;
 
     public NginxRoutes(Ingress ingress, IngressSettings settings, ClusterState state)
     {
         (_ingress, _settings, _state) = (ingress, settings, state);
         _filters = [.. SetHeader("Host", settings.BackendHost), .. SetHeader("X-Forwarded-Prefix", settings.ForwardedPrefix)];
+        _cors = settings.Cors is null ? null : new CorsPolicy(settings.Cors);
         _common = Route.To(new Target(null)) with
         {
             Source = new RouteSource("Ingress", ingress.Namespace, ingress.Name),
@@ -33,7 +35,7 @@ internal sealed class NginxRoutes
             AppRoot = settings.AppRoot,
         };
         var ignored = IngressAccessControl.Ignored(ingress);
-        if (ignored.Count > 0) Problems.Add(new(Reason, $"unsupported annotation: {string.Join(", ", ignored)}"));
+        if (ignored.Count > 0) Problems.Add(IgnoredAnnotations(ignored, settings));
     }
 
     /// <summary>Those of the annotations, and of the routes that have been made.</summary>
@@ -44,10 +46,13 @@ internal sealed class NginxRoutes
     /// <summary>The route for <c>app-root</c>, which applies even if no path of the Ingress covers <c>/</c>.</summary>
     public Route? RootRedirect => _common.AppRoot is null ? null : _common with { Match = new RequestMatch(TextMatch.ExactPath("/")) };
 
-    /// <summary>The route for all paths.</summary>
-    public Route To(IngressBackend? backend) => _common with { Targets = [TargetOf(backend)] };
+    public static Problem IgnoredAnnotations(IEnumerable<string> keys, IngressSettings settings) =>
+        new(Reason, string.Join("; ", [$"unsupported annotation: {string.Join(", ", keys)}", .. settings.Errors]));
 
-    public Route To(string? pathType, string path, IngressBackend? backend)
+    /// <summary>The route for all paths.</summary>
+    public Route To(IngressBackend? backend, CanaryPath? canary) => Serving(backend, canary, cookiePath: "/");
+
+    public Route To(string? pathType, string path, IngressBackend? backend, CanaryPath? canary)
     {
         var isExact = pathType == "Exact";
         var rewrite = _settings.RewriteTarget;
@@ -56,7 +61,7 @@ internal sealed class NginxRoutes
             : expression is not null ? new TextMatch(MatchKind.Prefix, path.TrimEnd('/')) { Expression = expression }
             : _common.Access is not null ? RefusedPaths.MatchOf(pathType, path)
             : TextMatch.PathPrefix(path);
-        return To(backend) with
+        return Serving(backend, canary, cookiePath: expression is null && match.Value.Length > 0 ? match.Value : "/") with
         {
             Match = new RequestMatch(match),
             Rewrite = expression is null || rewrite is null || rewrite == path ? null : new PathRewrite(expression, rewrite),
@@ -84,23 +89,36 @@ internal sealed class NginxRoutes
         return null;
     }
 
-    private Target TargetOf(IngressBackend? reference)
+    /// <summary>A canary has the settings of this Ingress. As in ingress-nginx, it gets no requests while its Service is missing.</summary>
+    private Route Serving(IngressBackend? backend, CanaryPath? canary, string cookiePath)
+    {
+        var route = _common with { Targets = [TargetOf(_ingress, backend, cookiePath)] };
+        if (canary is null) return route;
+
+        var target = TargetOf(canary.Ingress, canary.Backend, cookiePath);
+        var source = new RouteSource("Ingress", canary.Ingress.Namespace, canary.Ingress.Name);
+        return target.Backend is null ? route : route with { Canary = new Canary(canary.Rules, target, source) };
+    }
+
+    private Target TargetOf(Ingress owner, IngressBackend? reference, string cookiePath)
     {
         var (backend, problem) = reference?.Service is { } service
-            ? _state.FindBackend(_ingress.Namespace, service.Name, service.Port?.Number, service.Port?.Name)
+            ? _state.FindBackend(owner.Namespace, service.Name, service.Port?.Number, service.Port?.Name)
             : (null, new Problem("InvalidKind", "unsupported field: backend.resource"));
         var protocol = _settings.BackendProtocol;
         if (backend is not null && protocol is not null)
             backend = backend with { IsHttp2 = protocol is "GRPC" or "GRPCS", IsTls = protocol is "HTTPS" or "GRPCS" };
+        var sticky = _settings.Sticky is { } cookie ? cookie with { Path = cookie.Path ?? cookiePath } : null;
+        if (backend is not null) backend = backend with { Sticky = sticky ?? backend.Sticky, HashKey = _settings.HashKey };
         if (problem is not null) Problems.Add(problem);
-        return new Target(backend) { ErrorStatus = StatusCodes.Status503ServiceUnavailable, Filters = _filters };
+        return new Target(backend) { ErrorStatus = StatusCodes.Status503ServiceUnavailable, Filters = _filters, Cors = _cors };
     }
 
     private AccessCheck? ReadAccess()
     {
         var rules = NginxAccess.Of(_ingress);
         var users = rules.Secret is null ? null : UsersOf(rules.Secret, _settings.HasUserMap);
-        return rules.Keys.Count == 0 ? null : new AccessCheck(rules, users, _settings.Realm, _settings.EitherSuffices);
+        return rules.Keys.Count == 0 ? null : new AccessCheck(rules, users, _settings.Realm, _settings.EitherSuffices, _settings.Login);
     }
 
     private UserList? UsersOf(string name, bool isMap)

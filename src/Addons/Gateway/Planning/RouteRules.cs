@@ -1,3 +1,5 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
 using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Patterns;
@@ -6,16 +8,21 @@ using MiniKube.Machinery.Controllers.Gateways;
 
 namespace MiniKube.Addons.Gateway.Planning;
 
-/// <summary>The rules of an HTTPRoute as routes. A rule that is refused answers its requests with 500. Otherwise they could reach a
+/// <summary>The rules of a route object as routes. A rule that is refused answers its requests with 500. Otherwise they could reach a
 /// backend through a broader rule, without a filter that was meant to guard it.</summary>
 internal sealed class RouteRules
 {
-    private readonly HttpRoute _route;
+    private const int DefaultCorsSeconds = 5;
+    private static readonly TimeSpan DefaultBackoff = TimeSpan.FromMilliseconds(25);
+
+    private readonly RouteObject _route;
+    private readonly Func<Backend, Backend?> _secure;
     private readonly ClusterState _state;
 
-    public RouteRules(HttpRoute route, ClusterState state)
+    /// <param name="secure">See <see cref="TlsPolicies.Apply"/>.</param>
+    public RouteRules(RouteObject route, Func<Backend, Backend?> secure, ClusterState state)
     {
-        (_route, _state) = (route, state);
+        (_route, _secure, _state) = (route, secure, state);
         var rules = route.Spec!.Rules.DefaultIfEmpty(new RouteRule()).ToList();
         var ofRoute = Problem.OfUnknown("UnsupportedValue", [route.Spec, .. route.Spec.ParentRefs])
             ?? Problem.OfUnenforced("UnsupportedValue", IngressAccessControl.UnenforcedOnRoute(route.Annotations));
@@ -35,6 +42,9 @@ internal sealed class RouteRules
     /// <summary>In the order of the rules.</summary>
     public List<Route> Routes { get; } = [];
 
+    /// <summary>The ports of Services that the rules lead to.</summary>
+    public HashSet<Backend> Backends { get; } = [];
+
     /// <summary>Why the route is refused as a whole.</summary>
     public Problem? Refusal { get; }
 
@@ -44,14 +54,17 @@ internal sealed class RouteRules
     /// <summary>The first reference to a backend that is invalid.</summary>
     public Problem? Unresolved { get; private set; }
 
-    private static RequestMatch MatchOf(RouteMatch match) => new(match.Path switch
+    private static TextMatch PathOf(RouteMatch match) => match.Path switch
     {
+        null when GrpcMatches.MethodOf(match) is { } method => GrpcMatches.PathOf(method),
         null or { Type: null or "PathPrefix" } => TextMatch.PathPrefix(match.Path?.Value ?? "/"),
         { Type: "Exact" } => TextMatch.ExactPath(match.Path.Value ?? "/"),
         _ => ValueOf(match.Path),
-    })
+    };
+
+    private static RequestMatch MatchOf(RouteMatch match) => new(PathOf(match))
     {
-        Method = match.Method,
+        Method = match.Method is { ValueKind: JsonValueKind.String } name ? name.GetString() : null,
         Headers = [.. match.Headers.DistinctBy(h => h.Name, StringComparer.OrdinalIgnoreCase).Select(h => (h.Name, ValueOf(h)))],
         Query = [.. match.QueryParams.DistinctBy(q => q.Name).Select(q => (q.Name, ValueOf(q)))],
     };
@@ -63,6 +76,7 @@ internal sealed class RouteRules
         var supported = MatchOf(match with
         {
             Path = hasPath ? match.Path : null,
+            Method = RuleSupport.ProblemOf(new RouteMatch { Method = match.Method }) is null ? match.Method : null,
             Headers = [.. match.Headers.Where(IsSupported)],
             QueryParams = [.. match.QueryParams.Where(IsSupported)],
         });
@@ -75,15 +89,32 @@ internal sealed class RouteRules
         ? new TextMatch(MatchKind.Pattern, match.Value ?? "", new ValuePattern(RuleSupport.Anchored(match)))
         : new TextMatch(MatchKind.Exact, match.Value ?? "");
 
+    private static CorsPolicy? CorsOf(IEnumerable<RouteFilter> filters) =>
+        filters.LastOrDefault(filter => filter.Type == "CORS")?.Cors is not { } cors ? null
+            : new(new(cors.AllowOrigins, cors.AllowMethods, cors.AllowHeaders, cors.ExposeHeaders, cors.AllowCredentials == true,
+                cors.MaxAge ?? DefaultCorsSeconds));
+
+    private static TimeSpan? LimitOf(string? text) => RuleSupport.DurationOf(text) is { Ticks: > 0 } limit ? limit : null;
+
     private void Add(RouteRule rule, bool isRefused)
     {
         List<Target> targets = [.. rule.BackendRefs.Select(backend => TargetOf(rule, backend))];
-        if (targets.Count == 0) targets.Add(new Target(null) { Filters = rule.Filters });
-        var timeout = new[] { rule.Timeouts?.Request, rule.Timeouts?.BackendRequest }.Select(RuleSupport.DurationOf)
-            .Where(duration => duration > TimeSpan.Zero).Min();
-        var source = new RouteSource("HTTPRoute", _route.Namespace, _route.Name);
+        if (targets.Count == 0) targets.Add(TargetOf(rule.Filters, null));
+        var ofRequest = LimitOf(rule.Timeouts?.Request);
+        var ofAttempt = LimitOf(rule.Timeouts?.BackendRequest);
+        var retry = rule.Retry is not { } wanted ? null
+            : new RetryPolicy(wanted.Attempts ?? 1, wanted.Codes, RuleSupport.DurationOf(wanted.Backoff) ?? DefaultBackoff, ofAttempt);
+        var source = new RouteSource(_route.Kind!, _route.Namespace, _route.Name);
         foreach (var match in rule.Matches.DefaultIfEmpty(new RouteMatch()).Where(m => RuleSupport.ProblemOf(m) is null))
-            Routes.Add(new Route(MatchOf(match), isRefused ? [] : targets) { Timeout = timeout, IsRefusal = isRefused, Source = source });
+        {
+            Routes.Add(new Route(MatchOf(match), isRefused ? [] : targets)
+            {
+                Timeout = retry is null ? new[] { ofRequest, ofAttempt }.Min() : ofRequest,
+                Retry = retry,
+                IsRefusal = isRefused,
+                Source = source,
+            });
+        }
 
         // A filter may be a guard, so its requests must not reach a broader rule even if it is not known exactly which they are.
         if (rule.Filters.Count == 0 && rule.BackendRefs.All(backend => backend.Filters.Count == 0))
@@ -95,35 +126,52 @@ internal sealed class RouteRules
             Routes.Add(new Route(Widened(match), []) { IsRefusal = true, Source = source });
     }
 
-    private Target TargetOf(RouteRule rule, BackendRef reference)
+    private Target TargetOf(RouteRule rule, BackendRef reference) =>
+        TargetOf([.. rule.Filters, .. reference.Filters], Resolve(reference)) with { Weight = Math.Max(0, reference.Weight ?? 1) };
+
+    /// <summary>gRPC clients take 503 for the status <c>UNAVAILABLE</c>.</summary>
+    private Target TargetOf(IReadOnlyList<RouteFilter> filters, Backend? backend) => new(backend)
     {
-        var (backend, problem) = Resolve(reference);
-        Unresolved ??= problem;
-        return new Target(backend) { Weight = Math.Max(0, reference.Weight ?? 1), Filters = [.. rule.Filters, .. reference.Filters] };
+        Filters = filters,
+        Cors = CorsOf(filters),
+        Mirrors = [.. filters.Where(filter => filter.Type == "RequestMirror").Select(MirrorOf).OfType<Mirror>()],
+        ErrorStatus = _route.Kind == "GRPCRoute" ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status500InternalServerError,
+    };
+
+    /// <summary>Null if its backend is invalid. The requests are then served without a copy.</summary>
+    private Mirror? MirrorOf(RouteFilter filter)
+    {
+        var mirror = filter.RequestMirror;
+        if (mirror?.BackendRef is null || Resolve(mirror.BackendRef) is not { } backend) return null;
+
+        var fraction = mirror.Fraction ?? new Fraction { Numerator = mirror.Percent ?? 100 };
+        return new Mirror(backend, (double)fraction.Numerator / (fraction.Denominator ?? 100));
     }
 
-    private (Backend?, Problem?) Resolve(BackendRef reference)
+    /// <summary>Null if the backend must get no requests.</summary>
+    private Backend? Resolve(BackendRef reference)
+    {
+        var (backend, problem) = Find(reference);
+        Unresolved ??= problem;
+        if (backend is null) return null;
+
+        Backends.Add(backend);
+        return _secure(_route.Kind == "GRPCRoute" ? backend with { IsHttp2 = true } : backend);
+    }
+
+    private (Backend?, Problem?) Find(BackendRef reference)
     {
         var ns = reference.Namespace ?? _route.Namespace;
         if (reference is not { Group: "", Kind: null or "Service" })
             return (null, new("InvalidKind", $"unsupported kind of backend: {reference.Group}/{reference.Kind}"));
-        if (!GatewayApi.MayRefer(_state.Demand.Grants, ("HTTPRoute", _route.Namespace), ("Service", ns, reference.Name)))
-            return (null, new("RefNotPermitted", $"no ReferenceGrant permits the reference to Service {ns}/{reference.Name}"));
+        if (!GatewayApi.MayRefer(_state.Demand.Grants, (_route.Kind!, _route.Namespace), ("Service", ns, reference.Name)))
+            return (null, Problem.NotPermitted("Service", ns, reference.Name));
 
-        var (backend, problem) = _state.FindBackend(ns, reference.Name, reference.Port);
-        var unsupported = backend is null ? null : WhyUnsupported(backend);
-        return unsupported is null ? (backend, problem) : (null, new("UnsupportedProtocol", unsupported));
-    }
+        var (backend, problem) = _state.FindBackend(ns, reference.Name, reference.Port, null, _route.Kind == "UDPRoute" ? "UDP" : "TCP");
 
-    /// <summary>Without these checks, requests could be sent unencrypted, or to a server whose identity was to be verified.</summary>
-    private string? WhyUnsupported(Backend backend)
-    {
-        var policy = _state.TlsPolicies.Where(p => p.AppliesTo(backend)).Min(p => p.Key);
-        if (policy is not null)
-        {
-            return $"Service {backend.Service} gets no requests, because the gateway does not support its BackendTLSPolicy {policy}";
-        }
-
-        return backend.UnknownProtocol is null ? null : $"Service {backend.Service}: unsupported appProtocol: {backend.UnknownProtocol}";
+        // Requests could otherwise be sent unencrypted to a server that expects an encrypted protocol.
+        return backend?.UnknownProtocol is { } protocol && _route.Kind is "HTTPRoute" or "GRPCRoute"
+            ? (null, new("UnsupportedProtocol", $"Service {backend.Service}: unsupported appProtocol: {protocol}"))
+            : (backend, problem);
     }
 }

@@ -4,7 +4,7 @@ using MiniKube.Machinery.Formats;
 
 namespace MiniKube.Addons.Gateway.Planning;
 
-/// <summary>Finds what a rule of an HTTPRoute asks for that is not supported, or not valid.</summary>
+/// <summary>Finds what a rule of a route asks for that is not supported, or not valid.</summary>
 internal static class RuleSupport
 {
     private const string Reason = "UnsupportedValue";
@@ -12,15 +12,16 @@ internal static class RuleSupport
     /// <summary>The timers of .NET take up to 49 days.</summary>
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(30);
 
-    public static Problem? ProblemOf(RouteRule rule) => Problem.OfUnknown(Reason, [rule, rule.Timeouts, .. rule.BackendRefs])
+    public static Problem? ProblemOf(RouteRule rule) => Problem.OfUnknown(Reason, [rule, rule.Timeouts, rule.Retry, .. rule.BackendRefs])
         ?? First(rule.Matches.Select(ProblemOf))
         ?? First(rule.BackendRefs.Select(b => b.Filters).Append([]).Select(own => ProblemOf([.. rule.Filters, .. own], rule)))
-        ?? First(new[] { rule.Timeouts?.Request, rule.Timeouts?.BackendRequest }
-            .Select(text => text is not null && DurationOf(text) is null ? Unsupported("timeout", text) : null));
+        ?? First(new[] { rule.Timeouts?.Request, rule.Timeouts?.BackendRequest, rule.Retry?.Backoff }
+            .Select(text => text is not null && DurationOf(text) is null ? Unsupported("duration", text) : null));
 
     public static Problem? ProblemOf(RouteMatch match) =>
         Problem.OfUnknown(Reason, [match, match.Path, .. match.Headers, .. match.QueryParams])
         ?? (match.Path is null or { Type: "PathPrefix" } ? null : ProblemOf(match.Path))
+        ?? (GrpcMatches.MethodOf(match) is { } method ? ProblemOf(method) : null)
         ?? First(match.Headers.Concat(match.QueryParams).Select(ProblemOf));
 
     /// <summary>The regular expression of a match, which must cover the whole value.</summary>
@@ -32,6 +33,9 @@ internal static class RuleSupport
     private static Problem? First(IEnumerable<Problem?> problems) => problems.FirstOrDefault(p => p is not null);
 
     private static Problem Unsupported(string what, object? value) => new(Reason, $"unsupported {what}: {value}");
+
+    private static Problem? ProblemOf(GrpcMethod method) => Problem.OfUnknown(Reason, method)
+        ?? First(new[] { method.Service, method.Method }.Select(name => ProblemOf(new ValueMatch { Type = method.Type, Value = name })));
 
     private static Problem? ProblemOf(ValueMatch match) => match.Type switch
     {
@@ -50,6 +54,8 @@ internal static class RuleSupport
                 { Type: "ResponseHeaderModifier", ResponseHeaderModifier: { } headers } => ProblemOf(headers),
                 { Type: "RequestRedirect", RequestRedirect: { } url } => ProblemOf(url, rule),
                 { Type: "URLRewrite", UrlRewrite: { } url } => ProblemOf(url, rule),
+                { Type: "RequestMirror", RequestMirror: { } mirror } => Problem.OfUnknown(Reason, mirror, mirror.BackendRef),
+                { Type: "CORS", Cors: { } cors } => Problem.OfUnknown(Reason, cors),
                 _ => Unsupported("filter", filter.Type),
             }));
 

@@ -8,7 +8,13 @@ internal static class SupportedFeatures
     private static readonly string[] Names =
     [
         "Gateway", "GatewayAddressEmpty", "GatewayHTTPListenerIsolation", "GatewayHTTPSListenerDetectMisdirectedRequests",
-        "GatewayPort8080", "ReferenceGrant",
+        "GatewayPort8080", "GatewayStaticAddresses", "GatewayBackendClientCertificate", "GatewayFrontendClientCertificateValidation",
+        "GatewayFrontendClientCertificateValidationInsecureFallback", "ListenerSet", "ReferenceGrant",
+        "BackendTLSPolicy", "BackendTLSPolicySANValidation",
+        "GRPCRoute", "GRPCRouteNamedRouteRule", "GRPCRouteRequestHeaderModifier",
+        "TLSRoute", "TLSRouteModeTerminate", "TLSRouteModeMixed", "TCPRoute", "UDPRoute",
+        "HTTPRouteCORS", "HTTPRouteRequestMirror", "HTTPRouteRequestMultipleMirrors", "HTTPRouteRequestPercentageMirror",
+        "HTTPRouteRetry", "HTTPRouteRetryCodes", "HTTPRouteRetryBackendTimeout", "HTTPRouteRetryConnectionError",
         "HTTPRoute", "HTTPRouteNamedRouteRule", "HTTPRouteParentRefPort", "HTTPRouteDestinationPortMatching",
         "HTTPRouteMethodMatching", "HTTPRouteQueryParamMatching",
         "HTTPRouteBackendRequestHeaderModification", "HTTPRouteResponseHeaderModification",

@@ -30,22 +30,35 @@ internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
     public PortRoutes? HttpsPort { get; init; }
 
     /// <summary>The routes of each listener, by the listener's host name.</summary>
-    public HostTable<HostTable<Route>> Listeners { get; } = new();
+    public HostTable<ListenerRoutes> Listeners { get; } = new();
+
+    /// <summary>Whether some of the listeners pass connections on, instead of requests.</summary>
+    public bool HasStreams => Listeners.Values.Any(listener => listener.Mode != ListenerMode.Http);
+
+    /// <summary>Whether a connection that no listener takes may still send requests.</summary>
+    public bool ServesHttp => ingresses is not null || Listeners.Values.Any(listener => listener.Mode == ListenerMode.Http);
 
     public HostTable<SslStreamCertificateContext> Certificates { get; } = new();
 
-    public IEnumerable<RouteSource> Sources => Listeners.Values.Concat(ingresses is null ? [] : [ingresses.Rules, ingresses.Defaults])
-        .SelectMany(table => table.Values).Select(route => route.Source);
+    /// <summary>The certificates of Ingresses, by the names that they are valid for.</summary>
+    public HostTable<SslStreamCertificateContext> CertificatesByOwnNames { get; } = new(wildcardIsOneLabel: true);
+
+    public IEnumerable<Route> Routes => Listeners.Values.Select(listener => listener.Routes)
+        .Concat(ingresses is null ? [] : [ingresses.Rules, ingresses.Defaults]).SelectMany(table => table.Values);
 
     /// <summary>In lower case, without a port. <see cref="HttpRequest.Host"/> would decode international names.</summary>
     public static string HostOf(HttpRequest request) =>
         new HostString(request.Headers.Host.ToString()).Host.TrimEnd('.').ToLowerInvariant();
 
-    /// <summary>Of the certificates of the most specific host, the first that is valid for the name, or else the first.</summary>
+    /// <summary>A certificate that is listed for the name comes first. As in Traefik, any certificate that is valid for the name comes
+    /// next, and one that is listed for all names comes last.</summary>
     public SslStreamCertificateContext? CertificateFor(string serverName)
     {
-        var candidates = Certificates.Find(serverName).FirstOrDefault().Values;
-        return candidates is { Count: > 1 } ? candidates.Find(c => IsValidFor(c, serverName)) ?? candidates[0] : candidates?[0];
+        var (pattern, listed) = ListedCertificateFor(serverName);
+        if (pattern is { Length: > 0 }) return listed;
+
+        var byOwnName = CertificatesByOwnNames.Find(serverName).FirstOrDefault().Values?[0];
+        return byOwnName is null || IsValidFor(listed, serverName) ? listed : byOwnName;
     }
 
     /// <summary>Whether an Ingress asks for TLS for the host, or port 443 has a certificate for it.</summary>
@@ -56,7 +69,7 @@ internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
             return true;
         }
 
-        return IsValidFor(HttpsPort?.CertificateFor(host), host);
+        return IsValidFor(HttpsPort?.ListedCertificateFor(host).Certificate, host);
     }
 
     public static bool IsValidFor(SslStreamCertificateContext? certificate, string host) =>
@@ -67,26 +80,48 @@ internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
     /// specific host wins, and the listener if they are equal. Default backends come last. A restricted route also wins over a shorter
     /// path of the listener, and covers other spellings of its path.</summary>
     /// <param name="path">That of the request, normalized.</param>
-    /// <param name="serverName">From the TLS handshake, in lower case; empty if there was none.</param>
+    /// <param name="host">See <see cref="HostOf"/>.</param>
     /// <returns>The route, and the spelling of the path that it matches.</returns>
-    public (Route Route, string Path) Find(HttpRequest request, string path, string serverName)
+    public (Route Route, string Path) Find(HttpRequest request, string host, string path, Handshake handshake)
     {
-        var (route, merged) = (FindAsSpelled(request, path, serverName), UrlPath.MergeSlashes(path));
-        return merged != path && FindAsSpelled(request, merged, serverName) is { IsRestricted: true } other
+        var (route, merged) = (FindAsSpelled(request, host, path, handshake), UrlPath.MergeSlashes(path));
+        return merged != path && FindAsSpelled(request, host, merged, handshake) is { IsRestricted: true } other
             && !ReferenceEquals(other, route) ? (other, merged) : (route, path);
     }
 
-    private Route FindAsSpelled(HttpRequest request, string path, string serverName)
+    /// <summary>The most specific listener for a host or a server name; null if there is none.</summary>
+    public ListenerRoutes? ListenerFor(string host) => Listeners.Find(host).FirstOrDefault().Values?[0];
+
+    /// <summary>Whether an Ingress has a rule for a more specific host than any listener.</summary>
+    public bool IsForIngress(string host) => SpecificityIn(ingresses?.Rules, host) > SpecificityIn(Listeners, host);
+
+    private static int SpecificityIn<T>(HostTable<T>? table, string host) =>
+        table?.Find(host).FirstOrDefault().Pattern is { } pattern ? HostPattern.Specificity(pattern) : -1;
+
+    /// <summary>Of the certificates of the most specific host, the first that is valid for the name, or else the first.</summary>
+    private (string? Pattern, SslStreamCertificateContext? Certificate) ListedCertificateFor(string name)
     {
-        var host = HostOf(request);
+        var (pattern, candidates) = Certificates.Find(name).FirstOrDefault();
+        return (pattern, candidates is { Count: > 1 } ? candidates.Find(c => IsValidFor(c, name)) ?? candidates[0] : candidates?[0]);
+    }
+
+    private Route FindAsSpelled(HttpRequest request, string host, string path, Handshake handshake)
+    {
         var listener = ListenerFor(host);
-        var ofListener = Find(listener, host, request, path);
+        var ofListener = Find(listener?.Mode == ListenerMode.Http ? listener.Routes : null, host, request, path);
         var ofIngress = Find(ingresses?.Rules, host, request, path);
         if (ofIngress.Specificity > ofListener.Specificity) return ofIngress.Route!;
         if (ofIngress.Specificity == ofListener.Specificity && ofIngress.Route is { IsRestricted: true } restricted
             && restricted.Match.Path.Value.Length > ofListener.Route!.Match.Path.Value.Length) return restricted;
-        if (listener is not null && serverName.Length > 0 && ListenerFor(serverName) != listener) return Misdirected;
+        if (listener is not null && IsMisdirected(listener, handshake)) return Misdirected;
         return ofListener.Route ?? Find(ingresses?.Defaults, host, request, path).Route ?? NotFound;
+    }
+
+    /// <summary>A handshake for another name, or for none, must not get a client past the validation of a listener.</summary>
+    private bool IsMisdirected(ListenerRoutes listener, Handshake handshake)
+    {
+        var isUnverified = listener.Clients is { IsOptional: false } && listener.Clients != handshake.Clients;
+        return isUnverified || (handshake.ServerName.Length > 0 && !ReferenceEquals(ListenerFor(handshake.ServerName), listener));
     }
 
     private (Route? Route, int Specificity) Find(HostTable<Route>? table, string host, HttpRequest request, string path)
@@ -99,6 +134,4 @@ internal sealed class PortRoutes(bool isTls, IngressRoutes? ingresses = null)
 
         return (null, -1);
     }
-
-    private HostTable<Route>? ListenerFor(string host) => Listeners.Find(host).FirstOrDefault().Values?[0];
 }

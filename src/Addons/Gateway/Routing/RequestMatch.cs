@@ -54,7 +54,8 @@ internal sealed record RequestMatch(TextMatch Path)
 
     /// <param name="path">That of the request, normalized.</param>
     public bool Matches(HttpRequest request, string path) =>
-        Path.Matches(path) && (Method is null || Method == request.Method) && MatchesValues(request);
+        Path.Matches(path) && (Method is null || Method == request.Method)
+        && (Headers.Count + Query.Count == 0 || MatchesValues(request));
 
     /// <summary>The first value. Unlike <see cref="HttpRequest.Query"/>, it tells names apart by case.</summary>
     private static string? QueryValue(HttpRequest request, string name)

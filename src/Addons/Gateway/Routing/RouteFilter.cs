@@ -20,6 +20,78 @@ public sealed partial record RouteFilter : ApiRecord
 
     [JsonPropertyName("urlRewrite")]
     public UrlFilter? UrlRewrite { get; init; }
+
+    [JsonPropertyName("requestMirror")]
+    public MirrorFilter? RequestMirror { get; init; }
+
+    [JsonPropertyName("cors")]
+    public CorsFilter? Cors { get; init; }
+}
+
+public sealed partial record MirrorFilter : ApiRecord
+{
+    [JsonPropertyName("backendRef")]
+    public BackendRef? BackendRef { get; init; }
+
+    [JsonPropertyName("percent")]
+    public int? Percent { get; init; }
+
+    [JsonPropertyName("fraction")]
+    public Fraction? Fraction { get; init; }
+}
+
+public sealed partial record Fraction : ApiRecord
+{
+    [JsonPropertyName("numerator")]
+    public int Numerator { get; init; }
+
+    [JsonPropertyName("denominator")]
+    public int? Denominator { get; init; }
+}
+
+public sealed partial record CorsFilter : ApiRecord
+{
+    [JsonPropertyName("allowOrigins")]
+    public IReadOnlyList<string> AllowOrigins { get => field ?? []; init; }
+
+    [JsonPropertyName("allowMethods")]
+    public IReadOnlyList<string> AllowMethods { get => field ?? []; init; }
+
+    [JsonPropertyName("allowHeaders")]
+    public IReadOnlyList<string> AllowHeaders { get => field ?? []; init; }
+
+    [JsonPropertyName("exposeHeaders")]
+    public IReadOnlyList<string> ExposeHeaders { get => field ?? []; init; }
+
+    [JsonPropertyName("allowCredentials")]
+    public bool? AllowCredentials { get; init; }
+
+    [JsonPropertyName("maxAge")]
+    public int? MaxAge { get; init; }
+}
+
+public sealed partial record BackendRef : ApiRecord
+{
+    [JsonPropertyName("group")]
+    public string Group { get => field ?? ""; init; }
+
+    [JsonPropertyName("kind")]
+    public string? Kind { get; init; }
+
+    [JsonPropertyName("namespace")]
+    public string? Namespace { get; init; }
+
+    [JsonPropertyName("name")]
+    public string Name { get => field ?? ""; init; }
+
+    [JsonPropertyName("port")]
+    public int? Port { get; init; }
+
+    [JsonPropertyName("weight")]
+    public int? Weight { get; init; }
+
+    [JsonPropertyName("filters")]
+    public IReadOnlyList<RouteFilter> Filters { get => field ?? []; init; }
 }
 
 public sealed partial record HeaderFilter : ApiRecord

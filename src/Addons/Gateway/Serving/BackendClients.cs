@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Addons.Gateway.Serving;
@@ -27,10 +29,10 @@ internal sealed class BackendClients : IDisposable
     private static readonly TimeSpan MaxReuseTime = TimeSpan.FromMinutes(2);
 
     private readonly AsyncLocal<Upload?> _upload = new();
-    private readonly HttpMessageInvoker _small;
-    private readonly HttpMessageInvoker _streams;
+    private readonly Pools _unverified;
+    private readonly ConcurrentDictionary<BackendTls, Pools> _verified = new();
 
-    public BackendClients() => (_small, _streams) = (Create(silentSeconds: 5), Create(silentSeconds: 60));
+    public BackendClients() => _unverified = CreatePools(null);
 
     /// <summary>Tells whether the request has another endpoint to go to, or its own has been removed.</summary>
     public static HttpRequestOptionsKey<Func<bool>> CanFailOver { get; } = new(nameof(CanFailOver));
@@ -47,16 +49,30 @@ internal sealed class BackendClients : IDisposable
 
     public static bool HasBody(HttpContext http) => http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody;
 
-    public HttpMessageInvoker For(HttpContext http, bool hasAlternative) =>
+    /// <param name="tls">Null if any certificate is accepted.</param>
+    public HttpMessageInvoker For(HttpContext http, BackendTls? tls, bool hasAlternative) =>
         hasAlternative && (!HasBody(http) || http.Request.ContentLength <= MaxSmallBody) && http.Request.Headers.Upgrade.Count == 0
-            && !HttpMethods.IsConnect(http.Request.Method) ? _small : _streams;
+            && !HttpMethods.IsConnect(http.Request.Method) ? PoolsOf(tls).Small : PoolsOf(tls).Streams;
+
+    /// <summary>For the requests to logins and mirrors.</summary>
+    public HttpMessageInvoker ForOwnRequests(BackendTls? tls) => PoolsOf(tls).Streams;
+
+    /// <summary>Forgets the connections for all other settings. Requests may still use them, so the garbage collector closes them.
+    /// </summary>
+    public void Keep(IEnumerable<BackendTls> used)
+    {
+        foreach (var unused in _verified.Keys.Except(used)) _verified.TryRemove(unused, out _);
+    }
 
     public Upload UploadWith(HttpMessageInvoker client) => new(client, _upload);
 
     public void Dispose()
     {
-        _small.Dispose();
-        _streams.Dispose();
+        foreach (var pools in _verified.Values.Append(_unverified))
+        {
+            pools.Small.Dispose();
+            pools.Streams.Dispose();
+        }
     }
 
     private static SocketsHttpHandler NewHandler() => new()
@@ -72,22 +88,28 @@ internal sealed class BackendClients : IDisposable
         MaxResponseHeadersLength = MaxResponseHeaderKibibytes,
     };
 
-    private HttpMessageInvoker Create(int silentSeconds)
+    private Pools PoolsOf(BackendTls? tls) => tls is null ? _unverified : _verified.GetOrAdd(tls, CreatePools);
+
+    private Pools CreatePools(BackendTls? tls) => new(Create(silentSeconds: 5, tls), Create(silentSeconds: 60, tls));
+
+    private HttpMessageInvoker Create(int silentSeconds, BackendTls? tls)
     {
         var handler = NewHandler();
         (handler.PooledConnectionLifetime, handler.ConnectTimeout) = (MaxReuseTime, HandshakeTimeout);
-        handler.ConnectCallback = (context, stop) => ConnectAsync(context, silentSeconds, stop);
+        handler.ConnectCallback = async (context, stop) =>
+        {
+            var connection = await ConnectAsync(context, silentSeconds, stop);
+
+            // The client makes no handshake of its own on a stream that has had one.
+            var isHttp2 = context.InitialRequestMessage.Version == HttpVersion.Version20;
+            return tls is null ? connection : await tls.ConnectAsync(connection, isHttp2 ? SslApplicationProtocol.Http2 : null, stop);
+        };
         handler.PlaintextStreamFilter = (context, _) => new(context.NegotiatedHttpVersion == HttpVersion.Version20
             ? context.PlaintextStream : new BackendConnection(context.PlaintextStream, _upload));
 
         // As with ingress-nginx, any certificate is accepted: pods mostly sign their own.
         handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null;
-        handler.SslOptions.CertificateChainPolicy = new()
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
+        handler.SslOptions.CertificateChainPolicy = Authorities.Offline();
         return new HttpMessageInvoker(handler);
     }
 
@@ -121,4 +143,6 @@ internal sealed class BackendClients : IDisposable
             throw new SocketException((int)SocketError.TimedOut);
         }
     }
+
+    private sealed record Pools(HttpMessageInvoker Small, HttpMessageInvoker Streams);
 }

@@ -1,9 +1,12 @@
 using System.Collections.Concurrent;
+using System.IO.Hashing;
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Gateway.Routing;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting;
 using Yarp.ReverseProxy.Forwarder;
 
@@ -11,10 +14,9 @@ namespace MiniKube.Addons.Gateway.Serving;
 
 /// <summary>Sends a request to a random endpoint of a backend. The endpoints on a machine that has lost power stay ready for most of a
 /// minute, so the request goes to another endpoint if that is safe, and endpoints that cannot be reached are avoided for a while.</summary>
-internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider time, ILogger log) : IDisposable
+internal sealed class BackendForwarder(EndpointTable endpoints, BackendClients clients, TimeProvider time, ILogger log)
 {
     private const int MaxAttempts = 5;
-    private const int MaxPasses = 10;
     private static readonly TimeSpan Avoidance = TimeSpan.FromSeconds(10);
 
     private static readonly ForwarderRequestConfig Http1 =
@@ -24,29 +26,37 @@ internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider tim
         Http1 with { Version = HttpVersion.Version20, VersionPolicy = HttpVersionPolicy.RequestVersionExact };
 
     private readonly ConcurrentDictionary<string, long> _unreachableAt = new(StringComparer.Ordinal);
-    private readonly BackendClients _clients = new();
+
+    /// <summary>gRPC only works over HTTP/2, so its Service needs no <c>appProtocol</c>. gRPC-Web is not included.</summary>
+    public static bool NeedsHttp2(Backend backend, HttpRequest request) =>
+        backend.IsHttp2 || (HttpProtocol.IsHttp2(request.Protocol) && request.ContentType?.Split('+', ';')[0] == "application/grpc");
+
+    /// <summary>The endpoint of the backend that the request's cookie names; null if there is none.</summary>
+    public string? PinnedEndpoint(HttpContext http, Backend? backend) =>
+        backend?.Sticky is { } cookie ? StickySessions.Find(http, cookie, endpoints.Of(backend)) : null;
 
     /// <param name="target">The path and query to request, escaped.</param>
+    /// <param name="isDropped">See <see cref="MessageCopier.IsDropped"/>.</param>
     /// <param name="cancellationToken">The timeout of the route.</param>
-    public async Task ForwardAsync(IHttpForwarder yarp, Exchange exchange, Backend backend, string target,
+    /// <returns>False if the client still waits, and has only got the status of an error.</returns>
+    public async Task<bool> ForwardAsync(IHttpForwarder yarp, Exchange exchange, Backend backend, string target, Predicate<int>? isDropped,
         CancellationToken cancellationToken)
     {
         var http = exchange.Http;
-        if (backend.ExternalAddress is not null && CountPass(http.Request.Headers) > MaxPasses)
-        {
-            http.Response.StatusCode = StatusCodes.Status508LoopDetected;
-            return;
-        }
+        var pinned = PinnedEndpoint(http, backend);
+        if (backend.Sticky is { } cookie && exchange.Endpoint is null) PinWhenAnswered(exchange, cookie, pinned);
 
+        var key = backend.HashKey is null ? null : RequestVariables.Fill(backend.HashKey, exchange);
         List<string> tried = [];
         var status = StatusCodes.Status503ServiceUnavailable;
-        for (var attempt = 0; attempt < MaxAttempts && Choose(endpoints.Of(backend), tried) is { } endpoint; attempt++)
+        for (var attempt = 0; attempt < MaxAttempts && Choose(endpoints.Of(backend), tried, pinned, key) is { } endpoint; attempt++)
         {
             exchange.Endpoint = endpoint;
             var isLastAttempt = attempt == MaxAttempts - 1;
-            var copier = new MessageCopier(target, () => !isLastAttempt && HasAlternative(backend, endpoint));
+            var copier = new MessageCopier(target, () => !isLastAttempt && HasAlternative(backend, endpoint)) { IsDropped = isDropped };
             var error = await SendAsync(yarp, exchange, backend, copier, cancellationToken);
-            if (error == ForwarderError.None || http.Response.HasStarted || http.RequestAborted.IsCancellationRequested) return;
+            if (http.Response.HasStarted || http.RequestAborted.IsCancellationRequested) return true;
+            if (error == ForwarderError.None) return copier.HasResponse;
             var cause = http.GetForwarderErrorFeature()?.Exception;
             var isUnreachable = (cause as HttpRequestException)?.HttpRequestError
                 is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError;
@@ -61,29 +71,30 @@ internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider tim
         }
 
         http.Response.StatusCode = status;
+        return false;
     }
 
-    public void Dispose() => _clients.Dispose();
-
-    /// <summary>An ExternalName can lead back to the gateway, so it marks the request as in RFC 8586.</summary>
-    private static int CountPass(IHeaderDictionary headers)
+    private static void PinWhenAnswered(Exchange exchange, StickyCookie cookie, string? pinned) => exchange.Http.Response.OnStarting(() =>
     {
-        headers.Append("CDN-Loop", "mk-gateway");
-        return headers.GetCommaSeparatedValues("CDN-Loop").Length;
-    }
+        exchange.Http.Request.Scheme = exchange.Origin.Scheme;
+        if (exchange.Endpoint is { } endpoint && endpoint != pinned) StickySessions.Pin(exchange.Http, cookie, endpoint);
+        return Task.CompletedTask;
+    });
 
-    /// <summary>gRPC only works over HTTP/2, so its Service needs no <c>appProtocol</c>. gRPC-Web is not included.</summary>
-    private static bool IsGrpc(HttpRequest request) =>
-        HttpProtocol.IsHttp2(request.Protocol) && request.ContentType?.Split('+', ';')[0] == "application/grpc";
+    /// <summary>Rendezvous hashing: an endpoint that comes or goes moves only its own keys.</summary>
+    private static string EndpointOfKey(string[] candidates, string key) =>
+        candidates.MaxBy(endpoint => XxHash64.HashToUInt64(Encoding.UTF8.GetBytes($"{key} {endpoint}")))!;
 
     /// <summary>Whether the request can be repeated although a backend may have received it.</summary>
     private static bool IsSafe(HttpContext http) => http.Request.Method is "GET" or "HEAD" or "OPTIONS" && !BackendClients.HasBody(http);
 
     /// <summary>An endpoint that is not avoided, or else the one that failed first.</summary>
-    private string? Choose(string[] candidates, List<string> tried)
+    /// <param name="pinned">The endpoint of the client's session, if it has one.</param>
+    /// <param name="key">Chooses the endpoint, if it is not null.</param>
+    private string? Choose(string[] candidates, List<string> tried, string? pinned, string? key)
     {
         if (candidates.Length == 0) return null;
-        var first = candidates[Random.Shared.Next(candidates.Length)];
+        var first = pinned ?? (key is null ? candidates[Random.Shared.Next(candidates.Length)] : EndpointOfKey(candidates, key));
         if (!tried.Contains(first) && AvoidedSince(first) is null) return first;
         return candidates.Except(tried).Shuffle().MinBy(endpoint => AvoidedSince(endpoint) ?? long.MinValue);
     }
@@ -112,10 +123,10 @@ internal sealed class BackendForwarder(EndpointTable endpoints, TimeProvider tim
     private async Task<ForwarderError> SendAsync(IHttpForwarder yarp, Exchange exchange, Backend backend, MessageCopier copier,
         CancellationToken cancellationToken)
     {
-        var (http, url) = (exchange.Http, (backend.IsTls ? "https://" : "http://") + exchange.Endpoint);
-        var isHttp2 = backend.IsHttp2 || IsGrpc(http.Request);
-        var pool = _clients.For(http, copier.CanFailOver);
-        await using var upload = !isHttp2 && BackendClients.HasBody(http) ? _clients.UploadWith(pool) : null;
+        var (http, url) = (exchange.Http, backend.Scheme + exchange.Endpoint);
+        var isHttp2 = NeedsHttp2(backend, http.Request);
+        var pool = clients.For(http, backend.Verification, copier.CanFailOver);
+        await using var upload = !isHttp2 && BackendClients.HasBody(http) ? clients.UploadWith(pool) : null;
         using var uploader = upload is null ? null : new HttpMessageInvoker(upload, disposeHandler: false);
         using var client = ReasonPhraseFilter.Around(uploader ?? pool);
         var error = await yarp.SendAsync(http, url, client, isHttp2 ? Http2 : Http1, copier, cancellationToken);

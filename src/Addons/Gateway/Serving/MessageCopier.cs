@@ -19,13 +19,17 @@ internal sealed partial class MessageCopier(string target, Func<bool> canFailOve
 
     public bool HasResponse { get; private set; }
 
+    /// <summary>Holds for the statuses of responses that the client does not get, because its request is repeated.</summary>
+    public Predicate<int>? IsDropped { get; init; }
+
+    public static Uri UrlOf(string url) => new(url, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
+
     public override async ValueTask TransformRequestAsync(HttpContext httpContext, HttpRequestMessage proxyRequest,
         string destinationPrefix, CancellationToken cancellationToken)
     {
         await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
         proxyRequest.Options.Set(BackendClients.CanFailOver, canFailOver);
-        proxyRequest.RequestUri =
-            new Uri(destinationPrefix + target, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
+        proxyRequest.RequestUri = UrlOf(destinationPrefix + target);
         if (httpContext.Request.Headers.TryGetValue(InsecureRequests, out var value))
             proxyRequest.Headers.TryAddWithoutValidation(InsecureRequests, value.ToString());
         if (proxyRequest.Version == HttpVersion.Version11 && httpContext.Features.Get<IHttpUpgradeFeature>()?.IsUpgradableRequest == true)
@@ -35,7 +39,7 @@ internal sealed partial class MessageCopier(string target, Func<bool> canFailOve
     public override async ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse,
         CancellationToken cancellationToken)
     {
-        if (proxyResponse is null) return false;
+        if (proxyResponse is null || IsDropped?.Invoke((int)proxyResponse.StatusCode) == true) return false;
         var (request, response) = (httpContext.Request, httpContext.Response);
         var isUpgrade = response.StatusCode == StatusCodes.Status101SwitchingProtocols;
         if (isUpgrade && proxyResponse.RequestMessage?.Headers.NonValidated.Contains("Upgrade") != true)

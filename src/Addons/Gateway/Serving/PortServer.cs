@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -11,14 +12,12 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Machinery.Hosting;
+using MiniKube.Machinery.Hosting.Tls;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace MiniKube.Addons.Gateway.Serving;
 
-/// <summary>A feature of a connection: the name that the client gave in its TLS handshake, in lower case.</summary>
-internal sealed record ServerName(string Value);
-
-/// <summary>The web server of one port. Its routes are replaced while it runs.</summary>
+/// <summary>The server of one TCP port. Its routes are replaced while it runs.</summary>
 internal sealed class PortServer : IAsyncDisposable
 {
     /// <summary>For each connection whose backend reads more slowly than its client sends. The default is a megabyte.</summary>
@@ -32,14 +31,15 @@ internal sealed class PortServer : IAsyncDisposable
 
     private readonly WebApplication _app;
     private readonly Lazy<SslStreamCertificateContext> _fallback;
+    private readonly StreamForwarder _streams;
     private volatile PortRoutes _routes;
 
     /// <param name="port">As objects name it, and clients see it.</param>
     /// <param name="fallback">For names that have no certificate.</param>
-    public PortServer(int port, IPEndPoint address, PortRoutes routes, RequestHandler handler,
+    public PortServer(int port, IPEndPoint address, PortRoutes routes, RequestHandler handler, StreamForwarder streams,
         Lazy<SslStreamCertificateContext> fallback)
     {
-        (_routes, _fallback) = (routes, fallback);
+        (_routes, _streams, _fallback) = (routes, streams, fallback);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
 
         // It has no log: YARP would write each request to it, with a query that can contain secrets.
@@ -86,20 +86,36 @@ internal sealed class PortServer : IAsyncDisposable
         kestrel.Listen(address, listen =>
         {
             listen.Protocols = HttpProtocols.Http1AndHttp2;
-            if (_routes.IsTls) listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = hello => new(Handshake(hello)) });
+            listen.Use(next => connection => _routes.HasStreams ? ServeStreamAsync(connection, next) : next(connection));
+            if (_routes.IsTls) listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = hello => new(TlsOptionsFor(hello)) });
             else listen.Use(PlainHttp2.Detect);
             listen.Use(RequestLines.Escape);
         });
     }
 
-    private SslServerAuthenticationOptions Handshake(TlsHandshakeCallbackContext hello)
+    private async Task ServeStreamAsync(ConnectionContext connection, ConnectionDelegate webServer)
     {
-        var name = (hello.ClientHelloInfo.ServerName ?? "").TrimEnd('.').ToLowerInvariant();
-        hello.Connection.Features.Set(new ServerName(name));
-        return new SslServerAuthenticationOptions
+        if (!await _streams.TryServeAsync(connection, _routes)) await webServer(connection);
+    }
+
+    private SslServerAuthenticationOptions TlsOptionsFor(TlsHandshakeCallbackContext hello)
+    {
+        var routes = _routes;
+        var name = Handshake.Normalize(hello.ClientHelloInfo.ServerName);
+        var clients = routes.ListenerFor(name)?.Clients is { } wanted && !routes.IsForIngress(name) ? wanted : null;
+        hello.Connection.Features.Set(new Handshake(name, clients));
+        var options = new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = _routes.CertificateFor(name) ?? _fallback.Value,
+            ServerCertificateContext = routes.CertificateFor(name) ?? _fallback.Value,
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         };
+        if (clients is null) return options;
+
+        options.ClientCertificateRequired = true;
+        options.AllowTlsResume = false; // a session lacks the certificates between the client's and the authority's
+        options.CertificateChainPolicy = Authorities.Offline();
+        options.RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
+            clients.IsOptional || clients.Authorities.HaveIssued(certificate, chain, CertificateUsage.Client);
+        return options;
     }
 }

@@ -9,9 +9,12 @@ namespace MiniKube.Addons.Gateway.Serving;
 
 /// <summary>Opens and closes ports as listeners come and go. The other ports keep their connections.</summary>
 /// <param name="addressOf">Where to listen for a port.</param>
-internal sealed class PortServers(Func<int, IPEndPoint> addressOf, RequestHandler handler, ILogger log) : IAsyncDisposable
+internal sealed class PortServers(Func<int, IPEndPoint> addressOf, RequestHandler handler, EndpointTable endpoints, ILogger log)
+    : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<int, PortServer> _servers = new();
+    private readonly ConcurrentDictionary<int, UdpPort> _udp = new();
+    private readonly StreamForwarder _streams = new(endpoints, log);
     private readonly List<Task> _closing = [];
 
     private readonly Lazy<SslStreamCertificateContext> _fallback =
@@ -19,6 +22,26 @@ internal sealed class PortServers(Func<int, IPEndPoint> addressOf, RequestHandle
 
     /// <summary>Null if the port is not open.</summary>
     public Uri? AddressOf(int port) => _servers.GetValueOrDefault(port)?.Address;
+
+    /// <inheritdoc cref="AddressOf"/>
+    public IPEndPoint? UdpAddressOf(int port) => _udp.GetValueOrDefault(port)?.Address;
+
+    /// <summary>Calls must not overlap.</summary>
+    /// <exception cref="System.Net.Sockets.SocketException">A port is taken.</exception>
+    public async Task ApplyAsync(IReadOnlyDictionary<int, ListenerRoutes> udpPorts)
+    {
+        foreach (var (port, open) in _udp)
+        {
+            if (udpPorts.TryGetValue(port, out var routes)) open.Routes = routes;
+            else if (_udp.TryRemove(port, out _)) await open.DisposeAsync();
+        }
+
+        foreach (var (port, routes) in udpPorts.Where(p => !_udp.ContainsKey(p.Key)))
+        {
+            _udp[port] = new UdpPort(addressOf(port), routes, endpoints);
+            log.Listening("UDP", port);
+        }
+    }
 
     /// <summary>Calls must not overlap.</summary>
     /// <exception cref="IOException">A port is taken, for example by a server that is still closing. All open ones have their routes.
@@ -34,7 +57,7 @@ internal sealed class PortServers(Func<int, IPEndPoint> addressOf, RequestHandle
 
         foreach (var (port, routes) in ports.Where(p => !_servers.ContainsKey(p.Key)))
         {
-            var server = new PortServer(port, addressOf(port), routes, handler, _fallback);
+            var server = new PortServer(port, addressOf(port), routes, handler, _streams, _fallback);
             try
             {
                 await server.StartAsync(cancellationToken);
@@ -46,13 +69,14 @@ internal sealed class PortServers(Func<int, IPEndPoint> addressOf, RequestHandle
             }
 
             _servers[port] = server;
-            log.Listening(routes.IsTls ? "HTTPS" : "HTTP", port);
+            log.Listening(routes.IsTls ? "TLS" : "TCP", port);
         }
     }
 
     public async ValueTask DisposeAsync()
     {
         await ApplyAsync(new Dictionary<int, PortRoutes>(), CancellationToken.None);
+        await ApplyAsync(new Dictionary<int, ListenerRoutes>());
         await Task.WhenAll(_closing);
     }
 }

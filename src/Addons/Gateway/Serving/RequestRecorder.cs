@@ -8,8 +8,9 @@ namespace MiniKube.Addons.Gateway.Serving;
 
 /// <summary>A request as the client has sent it, and where it went.</summary>
 /// <param name="Path">Normalized.</param>
+/// <param name="SentPath">The same path as the backend gets it.</param>
 /// <param name="Query">Escaped; empty, or with its question mark.</param>
-internal sealed record Exchange(HttpContext Http, RequestOrigin Origin, string Host, string Path, string Query)
+internal sealed record Exchange(HttpContext Http, RequestOrigin Origin, string Host, string Path, string SentPath, string Query)
 {
     public RouteSource Source { get; set; } = RouteSource.None;
 

@@ -27,11 +27,10 @@ internal sealed class ClusterWatcher : IAsyncDisposable
     private readonly WorkQueue<string> _queue;
     private readonly InformerFactory _informers;
     private readonly DemandWatcher _demand;
-    private readonly CustomInformer<HttpRoute> _routes;
-    private readonly CustomInformer<BackendTlsPolicy> _tlsPolicies;
-    private readonly CertificateWatcher _certificates;
+    private readonly CustomInformer<RouteObject>[] _routes;
+    private readonly NamedWatches<Secret, SecretCertificate> _certificates;
+    private readonly NamedWatches<ConfigMap, AuthorityBundle> _bundles;
     private readonly ILister<Service> _services;
-    private readonly ILister<Namespace> _namespaces;
     private readonly ILister<Node> _nodes;
     private readonly ILister<EndpointSlice> _slices;
     private readonly TimeProvider _time;
@@ -41,11 +40,10 @@ internal sealed class ClusterWatcher : IAsyncDisposable
     {
         (_time, _log, _queue, _informers) = (time, logs.CreateLogger("gateway"), new(time), new(client, logs, time));
         _demand = new DemandWatcher(client, _informers, Changed, time, _log);
-        _routes = new CustomInformer<HttpRoute>(client, GatewayApi.HttpRoutes, Changed, time, _log);
-        _tlsPolicies = new CustomInformer<BackendTlsPolicy>(client, GatewayApi.BackendTlsPolicies, Changed, time, _log);
-        _certificates = new CertificateWatcher(client, Changed, time, _log);
+        _routes = [.. GatewayApi.Routes.Select(type => new CustomInformer<RouteObject>(client, type, Changed, time, _log))];
+        _certificates = new(client, CertificateFiles.Of, error => new(null, error), Changed, time, _log);
+        _bundles = new(client, CertificateFiles.Of, error => new(null, error), Changed, time, _log);
         _services = Follow(_informers.For<Service, Service>(Kept));
-        _namespaces = Follow(_informers.For<Namespace, Namespace>(ns => new() { Metadata = ns.Identity with { Labels = ns.Labels } }));
         _nodes = Follow(_informers.For<Node, Node>(n =>
             new() { Metadata = n.Identity, Status = new() { Addresses = n.Status?.Addresses } }));
         var slices = _informers.For<EndpointSlice, EndpointSlice>(Kept);
@@ -65,8 +63,7 @@ internal sealed class ClusterWatcher : IAsyncDisposable
     public Task RunAsync(Func<GatewayPlan, bool, CancellationToken, Task> apply, CancellationToken cancellationToken) => new LoopGroup()
         .Add("informers", _informers.RunAsync)
         .Add("classes and gateways", _demand.RunAsync)
-        .Add("routes", _routes.RunAsync)
-        .Add("backend TLS policies", _tlsPolicies.RunAsync)
+        .Add("routes", stop => Task.WhenAll(_routes.Select(routes => routes.RunAsync(stop))))
         .Add("plans", async stop =>
         {
             await _informers.WaitForSyncAsync(stop);
@@ -75,7 +72,11 @@ internal sealed class ClusterWatcher : IAsyncDisposable
         })
         .RunAsync(cancellationToken);
 
-    public ValueTask DisposeAsync() => _certificates.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _certificates.DisposeAsync();
+        await _bundles.DisposeAsync();
+    }
 
     private static Service Kept(Service service) => new()
     {
@@ -98,20 +99,15 @@ internal sealed class ClusterWatcher : IAsyncDisposable
     private static string ServiceOf(EndpointSlice slice) =>
         $"{slice.Namespace}/{slice.Labels.GetValueOrDefault(WellKnownLabels.ServiceName)}";
 
-    private static IEnumerable<string> AddressesOf(Node? node) =>
-        node?.Status?.Addresses?.Where(a => a.Type == "ExternalIP").Select(a => a.Address).ToList() is { Count: > 0 } external
-            ? external
-            : node?.InternalIPs ?? [];
-
     private async Task PlanAsync(Func<GatewayPlan, bool, CancellationToken, Task> apply, CancellationToken cancellationToken)
     {
-        if (!_routes.HasSynced || !_tlsPolicies.HasSynced || _demand.Read() is not { } demand) return;
-        var (certificates, isComplete) = await _certificates.FollowAsync(demand.Secrets);
-        var state = new ClusterState(demand, _routes.Objects, _services, _namespaces, certificates, Addresses(), _time.GetUtcNow())
-        {
-            TlsPolicies = _tlsPolicies.Objects,
-        };
-        await apply(GatewayPlan.For(state), isComplete, cancellationToken);
+        if (!_routes.All(routes => routes.HasSynced) || _demand.Read() is not { } demand) return;
+
+        var (certificates, hasCertificates) = await _certificates.FollowAsync(demand.Secrets);
+        var (bundles, hasBundles) = await _bundles.FollowAsync(demand.ConfigMaps);
+        List<RouteObject> routes = [.. _routes.SelectMany(ofKind => ofKind.Objects)];
+        var state = new ClusterState(demand, routes, _services, certificates, Addresses(), _time.GetUtcNow()) { Bundles = bundles };
+        await apply(GatewayPlan.For(state), hasCertificates && hasBundles, cancellationToken);
     }
 
     /// <summary>Those of the add-on's load balancer. Without one, those of the nodes on which its pod is ready.</summary>
@@ -119,7 +115,7 @@ internal sealed class ClusterWatcher : IAsyncDisposable
     {
         var addresses = _services.Get(OwnService) is { Spec.Type: "LoadBalancer" } service
             ? GatewayExposure.AddressesOf(service)
-            : OwnEndpoints.SelectMany(e => AddressesOf(_nodes.Get(e.NodeName ?? "")));
+            : OwnEndpoints.SelectMany(e => _nodes.Get(e.NodeName ?? "")?.PublishedIPs ?? []);
         return [.. addresses.Distinct().Order(StringComparer.Ordinal)];
     }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Gateway.Planning;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Networking;
@@ -60,8 +61,10 @@ internal sealed class StatusWriter(KubeClient client, IEventRecorder events, Tim
             {
                 Ingress ingress => client.Resource<Ingress>().UpdateStatusAsync(ingress, cancellationToken),
                 GatewayClass of => WriteAsync(of, cancellationToken),
-                GatewayObject gateway => client.Custom<GatewayObject>(GatewayApi.Gateways).UpdateStatusAsync(gateway, cancellationToken),
-                HttpRoute route => client.Custom<HttpRoute>(GatewayApi.HttpRoutes).UpdateStatusAsync(route, cancellationToken),
+                GatewayObject gateway => UpdateAsync(GatewayApi.Gateways, gateway),
+                ListenerSet set => UpdateAsync(GatewayApi.ListenerSets, set),
+                BackendTlsPolicy policy => UpdateAsync(GatewayApi.BackendTlsPolicies, policy),
+                RouteObject route => UpdateAsync(GatewayApi.Routes.First(type => type.Kind == route.Kind), route),
                 _ => Task.CompletedTask,
             });
         }
@@ -69,6 +72,9 @@ internal sealed class StatusWriter(KubeClient client, IEventRecorder events, Tim
         {
             // The object has changed, so another plan follows.
         }
+
+        Task UpdateAsync<T>(ResourceType type, T item)
+            where T : class, IKubeObject => client.Custom<T>(type).UpdateStatusAsync(item, cancellationToken);
     }
 
     private async Task WriteAsync(GatewayClass updated, CancellationToken cancellationToken)

@@ -34,9 +34,11 @@ public static partial class IngressAccessControl
     public static string? ClassOf(Ingress ingress) =>
         ingress.Spec?.IngressClassName ?? ingress.Annotations.GetValueOrDefault("kubernetes.io/ingress.class");
 
-    /// <summary>The keys of its own annotations for which it is refused, sorted.</summary>
-    public static IReadOnlyList<string> Unenforced(Ingress ingress) =>
-        [.. Unenforced(ingress.Annotations).Except(NginxAccess.Of(ingress).Keys)];
+    /// <summary>The keys of its own annotations for which it is refused, sorted. A canary has the settings of its main Ingress, so its
+    /// other annotations do not count. Flagger, for example, copies them all.</summary>
+    public static IReadOnlyList<string> Unenforced(Ingress ingress) => IngressSettings.Of(ingress).Canary is not null
+        ? []
+        : [.. Unenforced(ingress.Annotations).Except(NginxAccess.Of(ingress).Keys)];
 
     public static IReadOnlyList<string> Unenforced(Service service) =>
         [.. KeysWith(AnnotationEffect.Rule, service.Annotations).Where(IsReadFromServices).Except(IngressSettings.ProtocolKeysOf(service))];

@@ -47,6 +47,11 @@ public sealed partial class IngressSettings
         Realm = Read(Nginx + "auth-realm", _ => true, "") ?? "";
         HasUserMap = OneOf(Nginx + "auth-secret-type", "auth-file", "auth-map") == "auth-map";
         EitherSuffices = OneOf(Nginx + "satisfy", "all", "any") == "any";
+        Sticky = ReadSticky();
+        HashKey = Template(Nginx + "upstream-hash-by");
+        Canary = ReadCanary();
+        Login = ReadLogin();
+        Cors = ReadCors();
         OnlyTls = ReadOnlyTls();
         var redirect = ReadRedirect(redirectsByDefault);
         PlainHttp = OnlyTls == true ? PlainHttpPolicy.NeverServe : redirect;
@@ -88,7 +93,8 @@ public sealed partial class IngressSettings
     /// <summary>The annotations that are honored.</summary>
     internal IReadOnlyList<string> Keys => _keys;
 
-    internal IReadOnlyList<string> Errors => _errors;
+    /// <summary>What is wrong with the invalid annotations.</summary>
+    public IReadOnlyList<string> Errors => _errors;
 
     /// <summary>The controllers that are built on NGINX redirect named hosts with TLS by default. Traefik and others do not.</summary>
     public static IngressSettings Of(Ingress ingress)
@@ -110,7 +116,8 @@ public sealed partial class IngressSettings
 
     private static bool IsLiteral(string text) => text.All(c => c is > ' ' and <= '~' and not '$');
 
-    private static string[] ItemsOf(string list) => list.Split(',', StringSplitOptions.TrimEntries);
+    private static string[] ItemsOf(string list) =>
+        list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     private static bool IsPlainPort(string name) => name is "web" or "http";
 

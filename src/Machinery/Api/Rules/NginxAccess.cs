@@ -7,7 +7,7 @@ using IPNetwork = System.Net.IPNetwork;
 
 namespace MiniKube.Machinery.Api.Rules;
 
-/// <summary>The access control that the gateway enforces: the annotations of ingress-nginx for basic authentication and source ranges.
+/// <summary>The access control that the gateway enforces: the annotations of ingress-nginx for passwords, logins and source ranges.
 /// An invalid one is not among the <see cref="Keys"/>, so <see cref="IngressAccessControl"/> refuses its Ingress.</summary>
 public sealed partial class NginxAccess
 {
@@ -26,6 +26,7 @@ public sealed partial class NginxAccess
         Allowed = ReadRanges(asked, "allowlist-source-range") ?? underOldName;
         Denied = ReadRanges(asked, "denylist-source-range") ?? [];
         if (asked.GetValueOrDefault("auth-type") == "basic") Secret = ReadSecret(asked.GetValueOrDefault("auth-secret", ""), ingress);
+        if (asked.TryGetValue("auth-url", out var url)) AuthUrl = ReadUrl(url);
     }
 
     /// <summary>The annotations that are enforced. Empty if everyone has access.</summary>
@@ -33,6 +34,9 @@ public sealed partial class NginxAccess
 
     /// <summary>The name of the Secret with the passwords, in the namespace of the Ingress; null if none are asked for.</summary>
     public string? Secret { get; }
+
+    /// <summary>The service that decides on each request, such as oauth2-proxy. Null if there is none.</summary>
+    public NginxTemplate? AuthUrl { get; }
 
     /// <summary>Null if there is no such list.</summary>
     public IReadOnlyList<IPNetwork>? Allowed { get; }
@@ -79,6 +83,26 @@ public sealed partial class NginxAccess
             _errors.Add(e.Message);
             return null;
         }
+    }
+
+    private NginxTemplate? ReadUrl(string text)
+    {
+        var url = new NginxTemplate(text);
+        var example = url.Fill(name => name switch
+        {
+            "scheme" or "pass_access_scheme" => "https",
+            "uri" or "request_uri" => "/",
+            _ => "a",
+        });
+        if (!NginxTemplate.IsValid(text) || !Uri.TryCreate(example, UriKind.Absolute, out var parsed)
+            || parsed.Scheme is not ("http" or "https"))
+        {
+            _errors.Add("auth-url must be an http or https URL, and have only supported variables");
+            return null;
+        }
+
+        _keys.Add(Prefix + "auth-url");
+        return url;
     }
 
     private string? ReadSecret(string reference, Ingress ingress)

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.Machinery.Controllers.Gateways;
 
@@ -11,12 +12,20 @@ public static class GatewayApi
     public static ResourceType Classes { get; } =
         new() { Group = Group, Version = "v1", Kind = "GatewayClass", Plural = "gatewayclasses", Namespaced = false };
 
-    public static ResourceType Gateways { get; } = new() { Group = Group, Version = "v1", Kind = "Gateway", Plural = "gateways" };
+    public static ResourceType Gateways { get; } = Resource("Gateway", "gateways");
 
-    public static ResourceType HttpRoutes { get; } = new() { Group = Group, Version = "v1", Kind = "HTTPRoute", Plural = "httproutes" };
+    public static ResourceType ListenerSets { get; } = Resource("ListenerSet", "listenersets");
 
-    public static ResourceType BackendTlsPolicies { get; } =
-        new() { Group = Group, Version = "v1", Kind = "BackendTLSPolicy", Plural = "backendtlspolicies" };
+    public static ResourceType HttpRoutes { get; } = Resource("HTTPRoute", "httproutes");
+
+    /// <summary>All kinds of routes.</summary>
+    public static IReadOnlyList<ResourceType> Routes { get; } =
+    [
+        HttpRoutes, Resource("GRPCRoute", "grpcroutes"), Resource("TLSRoute", "tlsroutes"), Resource("TCPRoute", "tcproutes"),
+        Resource("UDPRoute", "udproutes"),
+    ];
+
+    public static ResourceType BackendTlsPolicies { get; } = Resource("BackendTLSPolicy", "backendtlspolicies");
 
     /// <summary>Older releases of the definitions do not serve <c>v1</c> of this resource.</summary>
     public static ResourceType Grants { get; } =
@@ -29,5 +38,24 @@ public static class GatewayApi
             && spec.From.Any(f => f.Group == Group && f.Kind == from.Kind && f.Namespace == from.Namespace)
             && spec.To.Any(t => t.Group.Length == 0 && t.Kind == to.Kind && (t.Name ?? to.Name) == to.Name));
 
-    public static bool IsSecret(SecretRef reference) => reference is { Group: "", Kind: null or "Secret" };
+    public static bool IsSecret(ObjectRef reference) => reference is { Group: "", Kind: null or "Secret" };
+
+    public static bool IsConfigMap(ObjectRef reference) => reference is { Group: "", Kind: "ConfigMap" };
+
+    /// <summary>Why the selector is invalid, or null. The definitions do not validate selectors.</summary>
+    public static string? SelectorError(LabelSelector? selector)
+    {
+        try
+        {
+            _ = Selector.From(selector);
+            return null;
+        }
+        catch (FormatException e)
+        {
+            return e.Message;
+        }
+    }
+
+    private static ResourceType Resource(string kind, string plural) =>
+        new() { Group = Group, Version = "v1", Kind = kind, Plural = plural };
 }

@@ -33,6 +33,19 @@ public sealed partial record GatewaySpec : ApiRecord
 
     [JsonPropertyName("addresses")]
     public IReadOnlyList<GatewayAddress>? Addresses { get; init; }
+
+    [JsonPropertyName("allowedListeners")]
+    public AllowedListeners? AllowedListeners { get; init; }
+
+    [JsonPropertyName("tls")]
+    public GatewayTls? Tls { get; init; }
+}
+
+/// <summary>The namespaces whose ListenerSets may attach.</summary>
+public sealed partial record AllowedListeners : ApiRecord
+{
+    [JsonPropertyName("namespaces")]
+    public RouteNamespaces? Namespaces { get; init; }
 }
 
 public sealed partial record GatewayAddress : ApiRecord
@@ -71,10 +84,10 @@ public sealed partial record ListenerTls : ApiRecord
     public string? Mode { get; init; }
 
     [JsonPropertyName("certificateRefs")]
-    public IReadOnlyList<SecretRef> CertificateRefs { get => field ?? []; init; }
+    public IReadOnlyList<ObjectRef> CertificateRefs { get => field ?? []; init; }
 }
 
-public sealed partial record SecretRef : ApiRecord
+public sealed partial record ObjectRef : ApiRecord
 {
     [JsonPropertyName("group")]
     public string Group { get => field ?? ""; init; }
@@ -126,6 +139,9 @@ public sealed partial record GatewayStatus : ApiRecord
 
     [JsonPropertyName("listeners")]
     public IReadOnlyList<ListenerStatus> Listeners { get => field ?? []; init; }
+
+    [JsonPropertyName("attachedListenerSets")]
+    public int? AttachedListenerSets { get; init; }
 }
 
 public sealed partial record ListenerStatus : ApiRecord

@@ -20,8 +20,8 @@ public sealed class GatewayServices
     {
         var byIsSeparate = demand.Gateways.ToLookup(g => sharedBy?.Contains(g.Uid) == false);
         Separate = [.. byIsSeparate[true]];
-        SharedPorts = [.. byIsSeparate[false].SelectMany(PortsOf).Union([GatewayDemand.HttpPort, GatewayDemand.HttpsPort]).Order()];
-        var taken = SharedPorts.ToHashSet();
+        SharedPorts = demand.SharedPortsOf(byIsSeparate[false]);
+        var taken = SharedPorts.Select(port => port.Number).ToHashSet();
         foreach (var gateway in Separate)
         {
             foreach (var port in services.Get(GatewayDemand.AddonNamespace, NameOf(gateway))?.Spec?.Ports ?? [])
@@ -35,7 +35,7 @@ public sealed class GatewayServices
     public IReadOnlyList<GatewayObject> Separate { get; }
 
     /// <summary>The ports of the shared Service, in ascending order. The pods listen on the same numbers.</summary>
-    public IReadOnlyList<int> SharedPorts { get; }
+    public IReadOnlyList<GatewayPort> SharedPorts { get; }
 
     /// <summary>Reads <see cref="SharedByKey"/>.</summary>
     public static IReadOnlyList<string>? SharedBy(Service? shared) =>
@@ -50,9 +50,14 @@ public sealed class GatewayServices
         return $"{GatewayDemand.AddonName}-{readable[..Math.Min(readable.Length, MaxReadableLength)]}-{hash}";
     }
 
-    public static IEnumerable<int> PortsOf(GatewayObject gateway) => gateway.Spec!.Listeners
-        .Where(l => l.Protocol is "HTTP" or "HTTPS" && !GatewayDemand.IsReserved(l.Port)).Select(l => l.Port).Distinct().Order();
+    /// <summary>The IP addresses that the Gateway asks for.</summary>
+    public static IReadOnlyList<string> RequestedAddressesOf(GatewayObject gateway) =>
+    [
+        .. (gateway.Spec!.Addresses ?? []).Where(address => address.Type is null or "IPAddress")
+            .Select(address => address.Value ?? "").Where(value => value.Length > 0),
+    ];
 
-    /// <summary>The port of the pods for a port of a separate Gateway. Null until its Service has one that no other uses.</summary>
+    /// <summary>The port of the pods for a port of a separate Gateway. TCP and UDP have the same. Null until its
+    /// Service has one that no other uses.</summary>
     public int? TargetOf(GatewayObject gateway, int port) => _targets.TryGetValue((gateway.Key, port), out var target) ? target : null;
 }

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Globalization;
 using System.Net;
 using System.Net.WebSockets;
 using System.Text;
@@ -8,13 +10,14 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
-using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Gateway.Tests.World;
 
 /// <summary>Servers on loopback. Each answers with its name, the target and the body of the request, and returns each header of the
-/// request as <c>seen-NAME</c>. They echo WebSocket messages, and <c>h2</c>, which only speaks HTTP/2, also gRPC messages.</summary>
+/// request as <c>seen-NAME</c>. They echo WebSocket messages, and <c>h2</c>, which only speaks HTTP/2, also gRPC messages.
+/// Each request for a path under <c>/fail</c> fails twice.</summary>
 public sealed class Backends : IAsyncLifetime
 {
     private readonly Dictionary<string, ListenOptions> _listeners = [];
@@ -27,7 +30,12 @@ public sealed class Backends : IAsyncLifetime
         {
             kestrel.Limits.MaxRequestBodySize = null;
             kestrel.Limits.MaxRequestLineSize = kestrel.Limits.MaxRequestHeadersTotalSize = kestrel.Limits.MaxRequestHeaderCount = 500_000;
-            kestrel.Listen(IPAddress.Loopback, 0, listen => (_listeners["tls"] = listen).UseHttps(ServerTls.SelfSigned("pod")));
+            kestrel.Listen(IPAddress.Loopback, 0, listen => (_listeners["tls"] = listen).UseHttps(https =>
+            {
+                https.ServerCertificate = Certificates.Create("pod", Certificates.Authority, "pod.test");
+                https.ClientCertificateMode = ClientCertificateMode.AllowCertificate;
+                https.AllowAnyClientCertificate();
+            }));
             foreach (var name in (string[])["a", "b", "c", "h2"])
             {
                 kestrel.Listen(IPAddress.Loopback, 0,
@@ -38,6 +46,7 @@ public sealed class Backends : IAsyncLifetime
         _app = builder.Build();
         _app.UseWebSockets();
         _app.MapGrpcService<EchoService>();
+        _app.Map("/login", Login);
         _app.Map("{**path}", AnswerAsync);
     }
 
@@ -46,11 +55,22 @@ public sealed class Backends : IAsyncLifetime
 
     public IReadOnlyDictionary<string, int> Ports => _listeners.ToDictionary(l => l.Key, l => l.Value.IPEndPoint!.Port);
 
+    /// <summary>The answers that have been given.</summary>
+    public ConcurrentQueue<string> Answers { get; } = [];
+
     private static Marshaller<string> Text => Marshallers.Create<string>(Encoding.UTF8.GetBytes, Encoding.UTF8.GetString);
 
     public async ValueTask InitializeAsync() => await _app.StartAsync();
 
     public async ValueTask DisposeAsync() => await _app.DisposeAsync();
+
+    /// <summary>A service for <c>auth-url</c>. Its status is the request's header <c>verdict</c>.</summary>
+    private static void Login(HttpContext http)
+    {
+        http.Response.StatusCode = int.Parse(http.Request.Headers["verdict"].FirstOrDefault() ?? "401", CultureInfo.InvariantCulture);
+        http.Response.Headers["X-User"] = "ann at " + http.Request.Headers["X-Original-URL"];
+        http.Response.Headers.SetCookie = "session=renewed";
+    }
 
     private static async Task EchoAsync(HttpContext http)
     {
@@ -73,7 +93,12 @@ public sealed class Backends : IAsyncLifetime
         foreach (var (header, values) in http.Request.Headers) http.Response.Headers["seen-" + header] = values;
         using var reader = new StreamReader(http.Request.Body);
         var (name, body) = (Ports.First(p => p.Value == http.Connection.LocalPort).Key, await reader.ReadToEndAsync());
-        await http.Response.WriteAsync($"{name} {http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget} {body}".TrimEnd());
+        var answer = $"{name} {http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget} {body}".TrimEnd();
+        if (http.Request.Path.StartsWithSegments("/fail", StringComparison.Ordinal) && Answers.Count(earlier => earlier == answer) < 2)
+            http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+        Answers.Enqueue(answer);
+        http.Response.Headers["seen-client"] = http.Connection.ClientCertificate?.Subject;
+        await http.Response.WriteAsync(answer);
     }
 
     private sealed class EchoService : IServiceMethodProvider<EchoService>

@@ -62,7 +62,8 @@ public abstract class GatewayWorld(Backends backends) : IClassFixture<Backends>,
     {
         await Api.DefineAsync(GatewayApi.Classes);
         await Api.DefineAsync(GatewayApi.Gateways);
-        await Api.DefineAsync(GatewayApi.HttpRoutes);
+        await Api.DefineAsync(GatewayApi.ListenerSets);
+        foreach (var routes in GatewayApi.Routes) await Api.DefineAsync(routes);
         await Api.DefineAsync(GatewayApi.Grants);
         await Api.DefineAsync(GatewayApi.BackendTlsPolicies);
         await Api.ApplyAsync(Manifests.GatewayClass);
@@ -89,6 +90,8 @@ public abstract class GatewayWorld(Backends backends) : IClassFixture<Backends>,
 
     protected int RealPortOf(int port) => _process!.Servers.AddressOf(port)!.Port;
 
+    protected IPEndPoint? UdpAddressOf(int port) => _process!.Servers.UdpAddressOf(port);
+
     protected async Task<RawConnection> ConnectAsync()
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -103,6 +106,7 @@ public abstract class GatewayWorld(Backends backends) : IClassFixture<Backends>,
     protected SocketsHttpHandler NewHandler() => new()
     {
         UseProxy = false,
+        UseCookies = false,
         AllowAutoRedirect = false,
         SslOptions = { RemoteCertificateValidationCallback = (_, certificate, _, _) => (Subject = certificate?.Subject) is not null },
         ConnectCallback = async (context, stop) =>

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
@@ -63,12 +62,19 @@ internal static class Manifests
 
     public static string Secret(string name, string subject, string ns = "default")
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = new CertificateRequest("CN=" + subject, key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        using var certificate = Certificates.Create(subject);
+        return Secret(name, certificate, ns);
+    }
+
+    public static string Secret(string name, X509Certificate2 certificate, string ns = "default")
+    {
+        using var key = certificate.GetECDsaPrivateKey()!;
         return $"kind: Secret\nmetadata: {{name: {name}, namespace: {ns}}}\n"
             + $"data: {{tls.crt: {Base64(certificate.ExportCertificatePem())}, tls.key: {Base64(key.ExportPkcs8PrivateKeyPem())}}}";
     }
+
+    public static string Authority(string name, X509Certificate2 certificate) =>
+        $"kind: ConfigMap\nmetadata: {{name: {name}}}\ndata: {{ca.crt: \"{certificate.ExportCertificatePem().ReplaceLineEndings(@"\n")}\"}}";
 
     public static string Base64(string text) => Convert.ToBase64String(Encoding.ASCII.GetBytes(text));
 

@@ -24,7 +24,8 @@ public sealed partial class GatewayAddonController
     private void NoteServed(GatewayDemand demand, bool isWanted)
     {
         var runs = _sets.Get(AddonNamespace, AddonName) is { } set ? !IsScaledAway(set) : isWanted;
-        IKubeObject[] objects = runs ? [.. demand.Ingresses, .. demand.Classes, .. demand.Gateways] : [];
+        var sets = demand.Gateways.SelectMany(demand.SetsOf);
+        IKubeObject[] objects = runs ? [.. demand.Ingresses, .. demand.Classes, .. demand.Gateways, .. sets] : [];
         var (before, now) = (_served, objects.Select(o => o.Uid).ToHashSet(StringComparer.Ordinal));
         _served = now;
         if (before?.IsSubsetOf(now) != true) Queue.Add(StatusesKey);

@@ -26,7 +26,7 @@ public sealed partial class GatewayAddonController : KeyedController
     private readonly ILister<Service> _services;
     private readonly ILister<Role> _roles;
     private readonly ILister<RoleBinding> _bindings;
-    private volatile ILookup<string, string>? _secretsByNamespace;
+    private volatile ILookup<string, (string Resource, string Name)>? _secretsByNamespace;
 
     public GatewayAddonController(ControllerContext context)
         : base(context, "gateway-addon-controller", workers: 2)
@@ -60,7 +60,7 @@ public sealed partial class GatewayAddonController : KeyedController
         if (_demand.Read() is not { } demand) return;
         var installed = _templates.Get(AddonNamespace, AddonName) is { IsBeingDeleted: false } found ? found : null;
         var template = demand.IsEmpty ? null : installed;
-        GrantSecrets(template is null ? [] : demand.Secrets);
+        GrantSecrets(template is null ? null : demand);
         HintAtMissingClasses();
         NoteServed(demand, isWanted: template is not null);
 
@@ -88,8 +88,11 @@ public sealed partial class GatewayAddonController : KeyedController
             // A Service of the other type is deleted, and then created again. Otherwise it keeps what users have added to it.
             if (current is not null && current.Spec?.Type != service?.Spec!.Type) service = null;
             return WriteAsync(current, service, (known, wanted) => GatewayAddonPlan.UpdatedMetadata(known, wanted) is { } metadata
-                ? known with { Metadata = metadata, Spec = known.Spec! with { Ports = wanted.Spec!.Ports } } : null, cancellationToken);
+                ? known with { Metadata = metadata, Spec = Updated(known.Spec!, wanted.Spec!) } : null, cancellationToken);
         });
+
+        static ServiceSpec Updated(ServiceSpec known, ServiceSpec wanted) =>
+            known with { Ports = wanted.Ports, LoadBalancerIP = wanted.LoadBalancerIP ?? known.LoadBalancerIP };
     }
 
     private async Task WriteSetAsync(PodTemplate? template, GatewayDemand demand, CancellationToken cancellationToken)
@@ -103,9 +106,13 @@ public sealed partial class GatewayAddonController : KeyedController
         }
     }
 
-    private void GrantSecrets(IReadOnlyList<(string Namespace, string Name)> secrets)
+    /// <summary>Also grants the ConfigMaps with certificate authorities.</summary>
+    private void GrantSecrets(GatewayDemand? demand)
     {
-        var (before, now) = (_secretsByNamespace, secrets.ToLookup(s => s.Namespace, s => s.Name));
+        var secrets = (demand?.Secrets ?? []).Select(secret => (secret.Namespace, Resource: "secrets", secret.Name));
+        var maps = (demand?.ConfigMaps ?? []).Select(map => (map.Namespace, Resource: "configmaps", map.Name));
+        var before = _secretsByNamespace;
+        var now = secrets.Concat(maps).ToLookup(o => o.Namespace, o => (o.Resource, o.Name));
         _secretsByNamespace = now;
         var namespaces = now.Select(n => n.Key).Union(before?.Select(n => n.Key)
             ?? _roles.List().Select(r => r.Namespace).Concat(_bindings.List().Select(b => b.Namespace)));

@@ -21,14 +21,22 @@ internal static class GatewayAddonPlan
     /// <summary>Shows whether an object is current, whatever defaults the API server has added.</summary>
     private const string HashKey = "gateway.mk.dev/spec-hash";
 
-    public static DaemonSet DaemonSet(PodTemplate template, IReadOnlyList<int> ports)
+    public static DaemonSet DaemonSet(PodTemplate template, IReadOnlyList<GatewayPort> ports)
     {
         var pod = template.Template!;
         if (UsesHostPorts(template))
         {
             var container = pod.Spec!.Containers[0] with
             {
-                Ports = [.. ports.Select(port => new ContainerPort { ContainerPortValue = port, HostPort = port })],
+                Ports =
+                [
+                    .. ports.Select(port => new ContainerPort
+                    {
+                        ContainerPortValue = port.Number,
+                        HostPort = port.Number,
+                        Protocol = port.IsUdp ? port.Protocol : null,
+                    }),
+                ],
             };
             pod = pod with { Spec = pod.Spec with { Containers = [container, .. pod.Spec.Containers.Skip(1)] } };
         }
@@ -39,7 +47,9 @@ internal static class GatewayAddonPlan
 
     /// <summary>Its type tells the add-on which addresses to publish. A load balancer keeps traffic on the node that receives it, so that
     /// the client's address is preserved, and the loss of a node does not affect the others.</summary>
-    public static Service Service(PodTemplate template, string name, IEnumerable<(int Port, int Target)> ports)
+    /// <param name="address">The one that its load balancer must have; null for any.</param>
+    public static Service Service(PodTemplate template, string name, IEnumerable<(GatewayPort Port, int Target)> ports,
+        string? address = null)
     {
         var spec = new ServiceSpec
         {
@@ -47,8 +57,15 @@ internal static class GatewayAddonPlan
             Selector = template.Template!.Metadata?.Labels,
             Ports =
             [
-                .. ports.Select(p => new ServicePort { Name = $"port-{p.Port}", Protocol = "TCP", Port = p.Port, TargetPort = p.Target }),
+                .. ports.Select(p => new ServicePort
+                {
+                    Name = $"port-{p.Port.Number}{(p.Port.IsUdp ? "-udp" : "")}",
+                    Protocol = p.Port.Protocol,
+                    Port = p.Port.Number,
+                    TargetPort = p.Target,
+                }),
             ],
+            LoadBalancerIP = address,
         };
         if (!UsesHostPorts(template))
             spec = spec with { Type = "LoadBalancer", ExternalTrafficPolicy = "Local", AllocateLoadBalancerNodePorts = false };
@@ -64,20 +81,19 @@ internal static class GatewayAddonPlan
             Annotations = wanted.Annotations.UnionBy(known.Annotations, a => a.Key).ToDictionary(),
         };
 
-    /// <summary>Every node has a token of the add-on's account, so it may read no other Secrets than these.</summary>
-    /// <param name="secrets">Not empty, because a rule without names covers all.</param>
-    public static Role Role(string ns, IEnumerable<string> secrets) => new()
+    /// <summary>Every node has a token of the add-on's account, so it may read no other Secrets and ConfigMaps than these.</summary>
+    public static Role Role(string ns, IEnumerable<(string Resource, string Name)> objects) => new()
     {
         Metadata = new ObjectMeta { Namespace = ns, Name = RoleName },
         Rules =
         [
-            new PolicyRule
+            .. objects.GroupBy(o => o.Resource, o => o.Name).Select(names => new PolicyRule
             {
                 ApiGroups = [""],
-                Resources = ["secrets"],
-                ResourceNames = [.. secrets.Order(StringComparer.Ordinal)],
+                Resources = [names.Key],
+                ResourceNames = [.. names.Order(StringComparer.Ordinal)],
                 Verbs = ["list", "watch"],
-            },
+            }),
         ],
     };
 

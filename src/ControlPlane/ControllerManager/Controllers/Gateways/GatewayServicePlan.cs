@@ -17,26 +17,27 @@ internal static class GatewayServicePlan
     {
         var known = services.Get(AddonNamespace, AddonName);
         if (GatewayAddonPlan.UsesHostPorts(template) || (known is not null && !GatewayAddonPlan.IsOurs(known)))
-            return demand.IsEmpty ? [] : [GatewayAddonPlan.Service(template, AddonName, demand.Ports.Select(port => (port, port)))];
+            return demand.IsEmpty ? [] : [GatewayAddonPlan.Service(template, AddonName, Unchanged(demand.Ports))];
 
         // A load balancer stays without demand, because DNS records point at its address.
         if (demand.IsEmpty && known is null) return [];
         var sharedBy = SharedBy(known, demand, services);
         var layout = new GatewayServices(demand, services, sharedBy);
-        var shared = GatewayAddonPlan.Service(template, AddonName, layout.SharedPorts.Select(port => (port, port)));
+        var shared = GatewayAddonPlan.Service(template, AddonName, Unchanged(layout.SharedPorts));
         var annotations = new Dictionary<string, string>(shared.Annotations) { [GatewayServices.SharedByKey] = string.Join(',', sharedBy) };
 
         // The shared Service gets its address first, because it can serve everything if that is the last one.
         return
         [
             shared with { Metadata = shared.Metadata! with { Annotations = annotations } },
-            .. Separate(template, layout, services).Where(s => HasAddress(known) || services.Get(s.Key) is not null),
+            .. Separate(template, demand, layout, services).Where(s => HasAddress(known) || services.Get(s.Key) is not null),
         ];
     }
 
     /// <summary>The Gateways whose own load balancer got no address, and that can use the shared one instead.</summary>
     public static IEnumerable<GatewayObject> WithoutAddress(GatewayDemand demand, ILister<Service> services) =>
         from gateway in HasAddress(services.Get(AddonNamespace, AddonName)) ? demand.Gateways : []
+        where GatewayServices.RequestedAddressesOf(gateway).Count == 0
         let own = services.Get(AddonNamespace, GatewayServices.NameOf(gateway))
         where own is { IsBeingDeleted: false } && !HasAddress(own)
             && own.Status?.Conditions?.Any(c => c is { Type: NodeLoadBalancers.ConditionType, Status: "False" }) == true
@@ -51,26 +52,30 @@ internal static class GatewayServicePlan
         return added.Count == 0 ? before : [.. before.Intersect(demand.Gateways.Select(g => g.Uid)), .. added];
     }
 
-    private static IEnumerable<Service> Separate(PodTemplate template, GatewayServices layout, ILister<Service> services)
+    private static IEnumerable<Service> Separate(PodTemplate template, GatewayDemand demand, GatewayServices layout,
+        ILister<Service> services)
     {
         var taken = services.InNamespace(AddonNamespace).Where(GatewayAddonPlan.IsOurs).SelectMany(s => s.Spec?.Ports ?? [])
-            .Select(p => p.TargetPort?.Int ?? 0).Concat(layout.SharedPorts);
+            .Select(p => p.TargetPort?.Int ?? 0).Concat(layout.SharedPorts.Select(port => port.Number));
         using var free = Enumerable.Range(FirstTargetPort, MaxTargetPorts).Except(taken).GetEnumerator();
         foreach (var gateway in layout.Separate)
         {
-            List<(int, int)> ports = [];
-            foreach (var port in GatewayServices.PortsOf(gateway))
+            List<(GatewayPort, int)> ports = [];
+            foreach (var number in demand.PortsOf(gateway).GroupBy(port => port.Number))
             {
-                if (layout.TargetOf(gateway, port) is { } target) ports.Add((port, target));
-                else if (free.MoveNext()) ports.Add((port, free.Current));
+                var target = layout.TargetOf(gateway, number.Key) ?? (free.MoveNext() ? free.Current : null);
+                if (target is not null) ports.AddRange(number.Select(port => (port, target.Value)));
             }
 
             // A Gateway keeps its address while none of its listeners is valid.
             var name = GatewayServices.NameOf(gateway);
-            if (ports.Count > 0) yield return GatewayAddonPlan.Service(template, name, ports);
+            var address = GatewayServices.RequestedAddressesOf(gateway).FirstOrDefault();
+            if (ports.Count > 0) yield return GatewayAddonPlan.Service(template, name, ports, address);
             else if (services.Get(AddonNamespace, name) is { } known) yield return known;
         }
     }
+
+    private static IEnumerable<(GatewayPort, int)> Unchanged(IEnumerable<GatewayPort> ports) => ports.Select(port => (port, port.Number));
 
     private static bool HasAddress(Service? service) => service?.Status?.LoadBalancer?.Ingress is { Count: > 0 };
 }

@@ -13,7 +13,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Gateways;
 /// with the last of them. The objects are listed, because caches lack the managed fields, which tell who wrote a status.</summary>
 internal sealed class StaleStatuses(KubeClient client, TimeProvider time)
 {
-    /// <param name="served">The uids of the Ingresses, GatewayClasses and Gateways that the add-on serves.</param>
+    /// <param name="served">The uids of the Ingresses, GatewayClasses, Gateways and ListenerSets that the add-on serves.</param>
     /// <returns>For each stale status, a function that clears it.</returns>
     public async Task<List<Func<Task>>> FindAsync(IReadOnlySet<string> served, CancellationToken cancellationToken)
     {
@@ -24,9 +24,14 @@ internal sealed class StaleStatuses(KubeClient client, TimeProvider time)
             ? gateway with { Status = new() { Conditions = [Pending("Accepted"), Pending("Programmed")] } } : null);
         await AddAsync<GatewayClass>(GatewayApi.Classes, of => IsStale(of)
             ? of with { Status = new() { Conditions = [Pending("Accepted")] } } : null);
+        await AddAsync<ListenerSet>(GatewayApi.ListenerSets, set => IsStale(set)
+            ? set with { Status = new() { Conditions = [Pending("Accepted"), Pending("Programmed")] } } : null);
 
-        // While the add-on runs, it removes its entries from routes itself.
-        if (served.Count == 0) await AddAsync<AnyRoute>(GatewayApi.HttpRoutes, WithoutOwnParents);
+        // While the add-on runs, it removes its entries from routes and policies itself.
+        if (served.Count > 0) return writes;
+
+        foreach (var routes in GatewayApi.Routes) await AddAsync<AnyRoute>(routes, WithoutOwnParents);
+        await AddAsync<BackendTlsPolicy>(GatewayApi.BackendTlsPolicies, WithoutOwnAncestors);
         return writes;
 
         bool IsStale(IKubeObject o) => !served.Contains(o.Uid) && LastStatusWriter(o) == GatewayDemand.AddonName;
@@ -49,6 +54,13 @@ internal sealed class StaleStatuses(KubeClient client, TimeProvider time)
     private static AnyRoute? WithoutOwnParents(AnyRoute route) =>
         route.Status?.Parents.Where(p => p.ControllerName != GatewayDemand.ControllerName).ToList() is { } others
         && others.Count < route.Status.Parents.Count ? route with { Status = route.Status with { Parents = others } } : null;
+
+    private static BackendTlsPolicy? WithoutOwnAncestors(BackendTlsPolicy policy)
+    {
+        var all = policy.Status?.Ancestors ?? [];
+        List<AncestorStatus> others = [.. all.Where(ancestor => ancestor.ControllerName != GatewayDemand.ControllerName)];
+        return others.Count < all.Count ? policy with { Status = new() { Ancestors = others } } : null;
+    }
 
     private async Task<JsonArray> ListAsync(ResourceType type, CancellationToken cancellationToken)
     {

@@ -31,7 +31,7 @@ public sealed partial class GatewayAddonFlowTests
     [Fact]
     public void A_Gateway_of_an_earlier_release_stays_on_the_shared_load_balancer()
     {
-        var earlier = GatewayAddonPlan.Service(Parse<PodTemplate>(Template("LoadBalancer", "v1")), "mk-gateway", [(8080, 8080)]);
+        var earlier = GatewayAddonPlan.Service(Parse<PodTemplate>(Template("LoadBalancer", "v1")), "mk-gateway", [(new(8080), 8080)]);
         var served = Gateway("old") with { Status = new() { Addresses = [new() { Value = "192.0.2.7" }] } };
         var upgraded = Assert.Single(PlanServices([earlier with { Status = Assigned }], served));
         Assert.Equal(["80:80 443:443 8080:8080", "8080:20000"],

@@ -1,12 +1,14 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using MiniKube.Addons.Gateway.Routing;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Controllers.Gateways;
 
 namespace MiniKube.Addons.Gateway.Planning;
 
-/// <summary>The kind <c>HTTPRoute</c>. These records have only the members that are honored, so whatever is in their
-/// <see cref="ApiRecord.UnknownFields"/> is refused.</summary>
-public sealed partial record HttpRoute : ApiRecord, IKubeObject
+/// <summary>A route of any kind. The other kinds have a part of the members of an HTTPRoute. These records have only the members
+/// that are honored, so whatever is in their <see cref="ApiRecord.UnknownFields"/> is refused.</summary>
+public sealed partial record RouteObject : ApiRecord, IKubeObject
 {
     [JsonPropertyName("apiVersion")]
     public string? ApiVersion { get; init; }
@@ -18,13 +20,13 @@ public sealed partial record HttpRoute : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [JsonPropertyName("spec")]
-    public HttpRouteSpec? Spec { get; init; }
+    public RouteSpec? Spec { get; init; }
 
     [JsonPropertyName("status")]
     public RouteStatus? Status { get; init; }
 }
 
-public sealed partial record HttpRouteSpec : ApiRecord
+public sealed partial record RouteSpec : ApiRecord
 {
     [JsonPropertyName("parentRefs")]
     public IReadOnlyList<ParentRef> ParentRefs { get => field ?? []; init; }
@@ -34,27 +36,6 @@ public sealed partial record HttpRouteSpec : ApiRecord
 
     [JsonPropertyName("rules")]
     public IReadOnlyList<RouteRule> Rules { get => field ?? []; init; }
-}
-
-public sealed partial record ParentRef : ApiRecord
-{
-    [JsonPropertyName("group")]
-    public string? Group { get; init; }
-
-    [JsonPropertyName("kind")]
-    public string? Kind { get; init; }
-
-    [JsonPropertyName("namespace")]
-    public string? Namespace { get; init; }
-
-    [JsonPropertyName("name")]
-    public string Name { get => field ?? ""; init; }
-
-    [JsonPropertyName("sectionName")]
-    public string? SectionName { get; init; }
-
-    [JsonPropertyName("port")]
-    public int? Port { get; init; }
 }
 
 public sealed partial record RouteRule : ApiRecord
@@ -73,6 +54,9 @@ public sealed partial record RouteRule : ApiRecord
 
     [JsonPropertyName("timeouts")]
     public RouteTimeouts? Timeouts { get; init; }
+
+    [JsonPropertyName("retry")]
+    public RouteRetry? Retry { get; init; }
 }
 
 public sealed partial record RouteMatch : ApiRecord
@@ -85,6 +69,19 @@ public sealed partial record RouteMatch : ApiRecord
 
     [JsonPropertyName("queryParams")]
     public IReadOnlyList<ValueMatch> QueryParams { get => field ?? []; init; }
+
+    /// <summary>A name in an HTTPRoute, and a <see cref="GrpcMethod"/> in a GRPCRoute.</summary>
+    [JsonPropertyName("method")]
+    public JsonElement? Method { get; init; }
+}
+
+public sealed partial record GrpcMethod : ApiRecord
+{
+    [JsonPropertyName("type")]
+    public string? Type { get; init; }
+
+    [JsonPropertyName("service")]
+    public string? Service { get; init; }
 
     [JsonPropertyName("method")]
     public string? Method { get; init; }
@@ -103,28 +100,16 @@ public sealed partial record ValueMatch : ApiRecord
     public string? Value { get; init; }
 }
 
-public sealed partial record BackendRef : ApiRecord
+public sealed partial record RouteRetry : ApiRecord
 {
-    [JsonPropertyName("group")]
-    public string Group { get => field ?? ""; init; }
+    [JsonPropertyName("attempts")]
+    public int? Attempts { get; init; }
 
-    [JsonPropertyName("kind")]
-    public string? Kind { get; init; }
+    [JsonPropertyName("codes")]
+    public IReadOnlyList<int> Codes { get => field ?? []; init; }
 
-    [JsonPropertyName("namespace")]
-    public string? Namespace { get; init; }
-
-    [JsonPropertyName("name")]
-    public string Name { get => field ?? ""; init; }
-
-    [JsonPropertyName("port")]
-    public int? Port { get; init; }
-
-    [JsonPropertyName("weight")]
-    public int? Weight { get; init; }
-
-    [JsonPropertyName("filters")]
-    public IReadOnlyList<RouteFilter> Filters { get => field ?? []; init; }
+    [JsonPropertyName("backoff")]
+    public string? Backoff { get; init; }
 }
 
 public sealed partial record RouteTimeouts : ApiRecord
