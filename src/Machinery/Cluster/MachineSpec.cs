@@ -20,6 +20,15 @@ public sealed record MachineSpec
     /// <summary>The IPv4 address at which the other machines reach it.</summary>
     public required string Address { get; init; }
 
+    /// <summary>Its IPv6 address; null unless the cluster has dual stack.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? AddressV6 { get; init; }
+
+    /// <summary>Where clients outside the cluster reach it: at most one address of each family, separated by a comma. Null if they use
+    /// its own addresses.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ExternalAddresses { get; init; }
+
     public bool IsControlPlane { get; init; }
 
     /// <summary>What keeps the processes running: <c>systemd</c>, or <c>shell</c> as with <c>mk up</c>.</summary>

@@ -41,6 +41,19 @@ public sealed record ProxyOptions
         + "They must not contain an address of the node.")]
     public IReadOnlyList<string> LoadBalancerCidrs { get; init; } = [];
 
+    [Flag("nodeport-addresses",
+        "The addresses of the node that have node ports: networks, or primary for its InternalIPs, localhost or all. The default is all.")]
+    public IReadOnlyList<string> NodePortAddresses { get; init; } = [];
+
+    [Flag("conntrack-max-per-core", "The connections that the kernel can track, for each processor. 0 leaves the kernel's limit as it is.")]
+    public int ConntrackMaxPerCore { get; init; } = 32_768;
+
+    [Flag("conntrack-min", "The least number of connections that the kernel can track, whatever the number of processors is.")]
+    public int ConntrackMin { get; init; } = 131_072;
+
+    [Flag("conntrack-tcp-timeout-established", "How long the kernel tracks an idle TCP connection. 0 leaves it as it is.")]
+    public TimeSpan ConntrackTcpTimeoutEstablished { get; init; } = TimeSpan.FromHours(24);
+
     [Flag("api-address-file",
         "A file with an IPv4 address for the API. One of the nodes whose own API server is ready on port 6443 answers for it.")]
     public string ApiAddressFile { get; init; } = "";
@@ -117,7 +130,10 @@ public sealed record ProxyOptions
             return $"--proxy-mode: \"{ProxyMode}\" is not supported; use iptables or nftables";
         if (PodNetwork is not ("direct" or "auto" or "vxlan" or "none"))
             return $"--pod-network: \"{PodNetwork}\" is not supported; use direct, auto, vxlan or none";
-        if (UsesTunnel && Families.Count > 1) return $"--pod-network={PodNetwork} does not support an IPv6 network in --cluster-cidr";
+        if (NodePortAddresses.FirstOrDefault(item => !Services.NodePortAddresses.IsValid(item)) is { } unknown)
+            return $"--nodeport-addresses: \"{unknown}\" is not a CIDR, primary, localhost or all";
+        if (ConntrackMaxPerCore < 0 || ConntrackMin < 0 || ConntrackTcpTimeoutEstablished < TimeSpan.Zero)
+            return "the values of the --conntrack flags must not be negative";
         if (LoadBalancerCidrs.FirstOrDefault(c => !IPNetwork.TryParse(c, out var n) || IpFamily.Of(n) != IpFamily.V4) is { } wrong)
             return $"--load-balancer-cidrs: \"{wrong}\" is not a valid IPv4 CIDR";
         if (OwnAddresses().FirstOrDefault(own => LoadBalancerCidrs.Any(c => IPNetwork.Parse(c).Contains(own))) is { } contained)

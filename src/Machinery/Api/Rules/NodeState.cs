@@ -24,5 +24,12 @@ public static class NodeState
         public bool IsOutOfService => node.Spec?.Taints?.Any(t => t.Key == Taints.OutOfService) == true;
 
         public IEnumerable<string> InternalIPs => (node.Status?.Addresses ?? []).Where(a => a.Type == "InternalIP").Select(a => a.Address);
+
+        public IEnumerable<string> ExternalIPs => (node.Status?.Addresses ?? []).Where(a => a.Type == "ExternalIP").Select(a => a.Address);
+
+        /// <summary>Where clients outside the cluster reach the node: its external addresses, and the internal ones of other families.
+        /// </summary>
+        public IEnumerable<string> PublishedIPs =>
+            node.ExternalIPs.Concat(node.InternalIPs.ExceptBy(node.ExternalIPs.Select(IpFamily.Of), IpFamily.Of));
     }
 }

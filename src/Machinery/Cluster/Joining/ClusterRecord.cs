@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Planning;
 
 namespace MiniKube.Machinery.Cluster.Joining;
@@ -31,12 +32,17 @@ public sealed record ClusterSettings(string Version, string StateFolder, string 
     /// <inheritdoc cref="ClusterSpec.MultiTenant"/>
     public bool MultiTenant { get; init; }
 
+    /// <inheritdoc cref="ClusterSpec.DualStack"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool DualStack { get; init; }
+
     public static ClusterSettings Of(ClusterSpec spec, ClusterPaths paths) => new(spec.Machine!.Version, paths.Root, spec.PodCidr,
         spec.ServiceCidr, spec.ProxyMode, spec.Machine.PodNetwork, spec.Machine.LoadBalancerPool, spec.Machine.TlsSans,
         spec.RegistryMirrors, spec.Machine.Backups)
     {
         ApiAddress = spec.Machine.ApiAddress,
         Disabled = spec.Disabled,
+        DualStack = spec.DualStack,
         MultiTenant = spec.MultiTenant,
         LoadBalancersOnNodes = spec.Machine.LoadBalancersOnNodes,
     };
@@ -56,12 +62,14 @@ public sealed record ClusterSettings(string Version, string StateFolder, string 
     {
         PodCidr = PodCidr,
         ServiceCidr = ServiceCidr,
+        DualStack = DualStack,
         ProxyMode = ProxyMode,
         RegistryMirrors = RegistryMirrors,
         Disabled = Disabled,
         MultiTenant = MultiTenant,
     }).On(spec.Machine! with
     {
+        AddressV6 = spec.Machine.AddressV6 ?? (DualStack ? MachineNetwork.AddressV6Beside(spec.Machine.Address) : null),
         PodNetwork = PodNetwork,
         LoadBalancerPool = LoadBalancerPool,
         LoadBalancersOnNodes = LoadBalancersOnNodes,

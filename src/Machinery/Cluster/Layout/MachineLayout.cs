@@ -70,6 +70,7 @@ internal sealed class MachineLayout(MachineSpec machine, ClusterPlan plan, Clust
     /// <summary>A machine has the defaults of Kubernetes. One that was set up without a reservation keeps the thresholds that it had,
     /// so that an upgrade evicts nothing.</summary>
     private ProcessSpec Kubelet() => WithFlags(Rename(KubeletProcess.Of(1, plan, paths), "kubelet"),
+        ("--node-external-ip", machine.ExternalAddresses),
         ("--capacity", null),
         ("--nodes-on-machine", null),
         ("--kube-reserved", machine.KubeReserved),

@@ -57,17 +57,28 @@ public static class MachineFirewall
     }
 
     /// <summary>The variables that the script needs.</summary>
-    internal static (string Name, string Value)[] Variables(ClusterSpec spec, ClusterPaths paths) =>
+    internal static (string Name, string Value)[] Variables(ClusterSpec spec, ClusterPaths paths, bool isV6 = false) =>
     [
-        ("notes", Path.Combine(paths.Root, "firewall")), ("address", spec.RequireMachine().Address), ("pods", spec.PodCidr),
-        ("service_network", spec.ServiceCidr), ("pod_ports", $"{MachinePorts.ApiServer},{MachinePorts.Kubelet}"),
+        ("version", isV6 ? "6" : "4"), ("notes", Path.Combine(paths.Root, isV6 ? "firewall6" : "firewall")),
+        ("address", isV6 ? spec.RequireMachine().AddressV6! : spec.RequireMachine().Address),
+        ("pods", isV6 ? ClusterNetwork.PodCidrV6 : spec.PodCidr),
+        ("service_network", isV6 ? ClusterNetwork.ServiceCidrV6 : spec.ServiceCidr),
+        ("pod_ports", $"{MachinePorts.ApiServer},{MachinePorts.Kubelet}"),
         ("tunnel_port", spec.RequireMachine().HasPodNetwork ? $"{MachinePorts.Vxlan}" : ""), ("settings", SettingFiles),
     ];
 
+    /// <summary>Runs the script once for each address family, and returns the first output.</summary>
     private static async Task<string> RunAsync(string action, ClusterSpec spec, ClusterPaths paths, CancellationToken cancellationToken)
     {
-        var result = await Tool.RunAsync("sh", ["-c", Script, "machine-firewall", action], null, Variables(spec, paths), cancellationToken)
-            .ConfigureAwait(false);
-        return (result with { Command = $"machine-firewall.sh {action}" }).Require().Trim();
+        var output = "";
+        foreach (var isV6 in spec.RequireMachine().AddressV6 is null ? [false] : (bool[])[false, true])
+        {
+            var result = await Tool.RunAsync("sh", ["-c", Script, "machine-firewall", action], null, Variables(spec, paths, isV6),
+                cancellationToken).ConfigureAwait(false);
+            var printed = (result with { Command = $"machine-firewall.sh {action}" }).Require().Trim();
+            if (output.Length == 0) output = printed;
+        }
+
+        return output;
     }
 }

@@ -26,6 +26,20 @@ public static partial class MachineNetwork
         return link.GetIPv4Properties().Mtu - TunnelOverhead;
     }
 
+    /// <summary>The IPv6 address of the link that has this IPv4 address; null if there is none. Temporary addresses are left out.</summary>
+    public static string? AddressV6Beside(string address)
+    {
+        const int Temporary = 0x01, Deprecated = 0x20;
+        const string Table = "/proc/net/if_inet6", GlobalScope = "00";
+        var link = NetworkLinks.All().FirstOrDefault(l => l.GetIPProperties().UnicastAddresses.Any(a => a.Address.ToString() == address));
+        var lines = File.Exists(Table) ? File.ReadLines(Table) : [];
+        var lasting =
+            from fields in lines.Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            where fields[5] == link?.Name && fields[3] == GlobalScope && (Convert.ToInt32(fields[4], 16) & (Temporary | Deprecated)) == 0
+            select new IPAddress(Convert.FromHexString(fields[0]));
+        return lasting.OrderBy(own => own.IsIPv6UniqueLocal).Select(IpFamily.Text).FirstOrDefault();
+    }
+
     /// <summary>The MTU in a CNI configuration; that for Ethernet if the file has none.</summary>
     internal static int SavedPodMtu(string cniFile) =>
         int.TryParse(MtuMember().Match(RegularFiles.ReadEnd(cniFile) ?? "").Value.Split(' ')[^1], null, out var mtu) ? mtu

@@ -4,7 +4,7 @@ devices() { for folder in /proc/sys/net/ipv4/conf/*; do echo "${folder##*/}"; do
 
 forwarding_devices() { devices | while read -r name; do ! grep -qs 1 "/proc/sys/net/ipv4/conf/$name/forwarding" || echo "$name"; done; }
 
-is_router() { grep -q 1 /proc/sys/net/ipv4/ip_forward; }
+is_router() { grep -q 1 "${forwarding:-/proc/sys/net/ipv4/ip_forward}"; }
 
 engine_bridges() { printf '%s\n' docker br- podman cni- virbr lxcbr lxdbr incusbr; }
 
@@ -22,7 +22,9 @@ base_chains() {
 }
 
 # A packet that one table accepts can still be dropped by another, so a firewall that is written for nftables needs rules of its own.
-native_chains() { base_chains | grep -E '^(ip|inet) .* (input|forward|output)$' | grep -vE '^ip (filter|nat|mangle|raw|security) [A-Z]+ |^inet firewalld '; }
+native_chains() {
+  base_chains | grep -E "^(${nft_family:-ip}|inet) .* (input|forward|output)$" | grep -vE '^ip6? (filter|nat|mangle|raw|security) [A-Z]+ |^inet firewalld '
+}
 
 # Removes the rules that have the comment from the chains that it reads. With `open`, it then accepts each match that the script's
 # `native_matches HOOK` prints.

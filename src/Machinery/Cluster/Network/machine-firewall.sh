@@ -3,7 +3,8 @@
 # The machine forwards no other traffic than before. It gets a route to cluster IPs if it has none. `close` undoes all of it.
 # MachineFirewall.cs puts firewalls.sh in front, and sets the variables below. The tunnel's port is empty if another CNI plugin is used.
 set -eu
-: "${notes:?}" "${address:?}" "${pods:?}" "${service_network:?}" "${pod_ports:?}" "${tunnel_port?}" "${settings:?}"
+# With dual stack, it runs a second time for version 6 of IP.
+: "${version:?}" "${notes:?}" "${address:?}" "${pods:?}" "${service_network:?}" "${pod_ports:?}" "${tunnel_port?}" "${settings:?}"
 comment=mk-machine
 chains="INPUT FORWARD OUTPUT"
 replies="-m conntrack --ctstate ESTABLISHED,RELATED"
@@ -15,15 +16,32 @@ node_ports=30000:32767
 route_metric=4089
 # The settings below /proc/sys/net that the proxy changes, apart from forwarding. The kernel changes the last one along with that.
 proxy_settings="ipv4/conf/all/route_localnet ipv4/ipfrag_time ipv4/ipfrag_high_thresh netfilter/nf_conntrack_tcp_timeout_close_wait
-  ipv4/conf/all/accept_redirects"
+  netfilter/nf_conntrack_tcp_timeout_established ipv4/conf/all/accept_redirects"
+nft_family=ip forwarding=/proc/sys/net/ipv4/ip_forward variant=iptables
 
 # Both are empty while no link has the address.
-link=$(ip -4 -o address show to "$address/32" | awk '{ print $2; exit }')
-subnet=$(ip -4 -o address show to "$address/32" | awk '{ print $4; exit }')
+link=$(ip "-$version" -o address show to "$address" | awk '{ print $2; exit }')
+subnet=$(ip "-$version" -o address show to "$address" | awk '{ print $4; exit }')
+
+# Prints the switches of the links that would no longer accept router advertisements on a machine that forwards, and so lose their
+# addresses and the default route.
+advertised_links() {
+  [ "$version" = 6 ] || return 0
+  for name in $link $(ip -6 route show proto ra | sed -n 's/.* dev \([^ ]*\).*/\1/p' | sort -u); do
+    echo "/proc/sys/net/ipv6/conf/$name/accept_ra"
+  done | xargs -r grep -lsx 1 || true
+}
+
+if [ "$version" = 6 ]; then
+  comment=mk-machine6 nft_family=ip6 forwarding=/proc/sys/net/ipv6/conf/all/forwarding variant=ip6tables
+  proxy_settings=$(advertised_links | sed 's,^/proc/sys/net/,,')
+fi
+
+iptables() { command "$variant" "$@"; }
 
 is_configured_router() {
   # shellcheck disable=SC2086 # patterns of file names
-  grep -hsE '^\s*-?net.ipv4.(ip_forward|conf.all.forwarding)\s*=' $settings | tail -n 1 | grep -qE '=\s*1'
+  grep -hsE "^\\s*-?net.ipv$version.(ip_forward|conf.all.forwarding)\\s*=" $settings | tail -n 1 | grep -qE '=\s*1'
 }
 
 routes_for_others() { [ ! -e "$notes/forwarding" ] || is_configured_router; }
@@ -61,21 +79,21 @@ END
 native_matches() { # hook
   case $1 in
     input)
-      printf '%s\n' "ip saddr $pods ct state established,related" "${tunnel_port:+iifname \"veth*\"} ip saddr $pods tcp dport { $pod_ports }"
+      printf '%s\n' "$nft_family saddr $pods ct state established,related" "${tunnel_port:+iifname \"veth*\"} $nft_family saddr $pods tcp dport { $pod_ports }"
       echo "ct status dnat meta l4proto { tcp, udp } ct original proto-dst ${node_ports%:*}-${node_ports#*:}" ;;
     forward)
-      printf '%s\n' "ct state established,related" "ip saddr $pods" "meta mark & $services != 0" "ip daddr $pods ct status dnat"
-      [ -z "$subnet" ] || echo "ip saddr $subnet ip daddr $pods" ;;
-    output) echo "ip daddr $pods" ;;
+      printf '%s\n' "ct state established,related" "$nft_family saddr $pods" "meta mark & $services != 0" "$nft_family daddr $pods ct status dnat"
+      [ -z "$subnet" ] || echo "$nft_family saddr $subnet $nft_family daddr $pods" ;;
+    output) echo "$nft_family daddr $pods" ;;
   esac
-  [ -z "$tunnel_port" ] || [ "$1" = forward ] || echo "meta nfproto ipv4 udp dport $tunnel_port"
+  [ -z "$tunnel_port" ] || [ "$1" = forward ] || [ "$version" = 6 ] || echo "meta nfproto ipv4 udp dport $tunnel_port"
 }
 
 denies_by_default() { nft list chain "$@" | grep -qE 'policy drop|^\s*(counter .*)?(drop|reject)'; } # family table chain
 
 # The native chains that are not the proxy's, or perhaps those of another CNI plugin. Accepting packets there would skip their limits and policies.
 firewall_chains() {
-  native_chains | grep -vE '^[a-z]+ (mk-[a-z-]+|kube-proxy) ' | while read -r family table chain at; do
+  native_chains | grep -vE '^[a-z6]+ (mk-[a-z-]+|kube-proxy) ' | while read -r family table chain at; do
     if [ -n "$tunnel_port" ] || denies_by_default "$family" "$table" "$chain"; then echo "$family $table $chain $at"; fi
   done
 }
@@ -115,6 +133,7 @@ lacks_service_route() { [ -n "$link" ] && ! ip route get "${service_network%/*}"
 
 # Prints the switches that are off for devices that carry the traffic of pods. A network manager may reset those of its own links.
 disabled_forwarding() {
+  [ "$version" = 4 ] || return 0
   for name in $link $({ ip -4 route show default; ip -4 route show root "$pods"; } | sed -n 's/.* dev \([^ ]*\).*/\1/p'); do
     echo "/proc/sys/net/ipv4/conf/$name/forwarding"
   done | xargs -r grep -lsx 0 || true
@@ -137,7 +156,7 @@ take_notes() {
   [ ! -d "$notes" ] || return 0
   new=$(mktemp -d "$notes.XXXXXX")
   if ! is_router; then
-    forwarding_devices >"$new/forwarding"
+    if [ "$version" = 4 ]; then forwarding_devices; fi >"$new/forwarding"
   elif iptables -w -S FORWARD | grep -qx -- '-P FORWARD DROP'; then
     : >"$new/dropping"
   fi
@@ -155,13 +174,14 @@ open() {
   # Docker sets this policy only if it is the one that switches forwarding on.
   if [ -e "$notes/dropping" ] && ! is_hooked FORWARD; then iptables -w -P FORWARD DROP; fi
   rules >"$notes/rules"
-  iptables-restore -w --noflush <"$notes/rules"
+  "$variant-restore" -w --noflush <"$notes/rules"
   held_rules >"$notes/held"
   if hint -N; then touch "$notes/hint"; fi
   for at in $chains; do is_hooked "$at" || hook "$at"; done
   firewall_chains | change_native_chains open $comment
   open_firewalld
-  is_router || echo 1 >/proc/sys/net/ipv4/ip_forward
+  for switch in $(advertised_links); do echo 2 >"$switch" || true; done
+  is_router || echo 1 >"$forwarding"
   # These fail if a link has just gone down. The next check notices what is still missing.
   for switch in $(disabled_forwarding); do echo 1 >"$switch" || true; done
   if lacks_service_route; then ip route replace "$service_network" dev "$link" src "$address" metric $route_metric || true; fi
@@ -174,6 +194,7 @@ check() {
   [ ! -e "$notes/held" ] || held_rules | cmp -s - "$notes/held" || { echo "its rules in iptables have been changed"; return; }
   rules | cmp -s - "$notes/rules" || { echo "the machine's bridges, address or forwarding settings have changed"; return; }
   if ! is_router || [ -n "$(disabled_forwarding)" ]; then echo "forwarding is switched off"; return; fi
+  [ -z "$(advertised_links)" ] || { echo "router advertisements are ignored"; return; }
   if lacks_service_route; then echo "there is no route to cluster IPs"; return; fi
   firewalld_admits_pods || { echo "firewalld does not trust pods"; return; }
   firewall_chains | while read -r family table chain _; do
@@ -186,7 +207,7 @@ has_engine() { devices | grep -qE "^($(engine_bridges | paste -sd'|'))"; }
 # The CNI plugin portmap leaves its chains behind. If Podman needs them later, it creates them again.
 remove_unused_host_port_chains() {
   [ "$(iptables -w -t nat -S CNI-HOSTPORT-DNAT 2>/dev/null)" = "-N CNI-HOSTPORT-DNAT" ] || return 0
-  iptables-restore -w --noflush <<END || true
+  "$variant-restore" -w --noflush <<END || true
 *nat
 $(iptables -w -t nat -S | sed -n 's/^-A \(.* -j CNI-HOSTPORT-\)/-D \1/p')
 $(iptables -w -t nat -S | sed -n 's/^-N \(CNI-HOSTPORT-.*\)/-F \1\n-X \1/p')
@@ -198,7 +219,7 @@ close() {
   ip route del "$service_network" metric $route_metric 2>/dev/null || true
   [ -d "$notes" ] && [ ! -e "$notes/closed" ] || return 0
   if ! routes_for_others && ! has_engine; then
-    echo 0 >/proc/sys/net/ipv4/ip_forward
+    echo 0 >"$forwarding"
     while read -r name; do { echo 1 >"/proc/sys/net/ipv4/conf/$name/forwarding"; } 2>/dev/null || true; done <"$notes/forwarding"
   fi
   while read -r name value; do { echo "$value" >"/proc/sys/net/$name"; } 2>/dev/null || true; done <"$notes/settings"

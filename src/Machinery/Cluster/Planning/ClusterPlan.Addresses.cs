@@ -36,7 +36,8 @@ public abstract partial class ClusterPlan
 
     public virtual string NodeIp(int node) => Network.NodeIp(node);
 
-    public IReadOnlyList<string> NodeIps(int node) => Spec.DualStack ? [NodeIp(node), NodeNetwork.V6(NodeIp(node))] : [NodeIp(node)];
+    public virtual IReadOnlyList<string> NodeIps(int node) =>
+        Spec.DualStack ? [NodeIp(node), NodeNetwork.V6(NodeIp(node))] : [NodeIp(node)];
 
     /// <summary>The node that a process fails with; 0 for none.</summary>
     public virtual int NodeOf(ProcessSpec process) => process.RunsOn;

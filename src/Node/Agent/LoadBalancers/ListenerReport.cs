@@ -70,7 +70,7 @@ internal sealed class ListenerReport
     {
         var machine = IPGlobalProperties.GetIPGlobalProperties();
         var udp = machine.GetActiveUdpListeners();
-        var ports = Describe([.. node.InternalIPs], machine.GetActiveTcpListeners(), udp, _earlierUdp ?? udp);
+        var ports = Describe([.. node.InternalIPs, .. node.ExternalIPs], machine.GetActiveTcpListeners(), udp, _earlierUdp ?? udp);
         _earlierUdp = udp;
         return ports;
     }

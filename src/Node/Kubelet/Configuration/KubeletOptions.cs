@@ -46,6 +46,9 @@ public sealed record KubeletOptions
     [Flag("node-ip", "The IP addresses of the node, the primary one first. The default is that of the default route, or of an interface.")]
     public string[] NodeIp { get; init; } = [];
 
+    [Flag("node-external-ip", "The addresses at which clients outside the cluster reach the node, which it reports as ExternalIP.")]
+    public string[] NodeExternalIp { get; init; } = [];
+
     [Flag("container-runtime-endpoint", "The endpoint of the container runtime: a Unix socket.")]
     public string? RuntimeEndpoint { get; init; }
 

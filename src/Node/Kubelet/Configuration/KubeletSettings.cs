@@ -56,6 +56,8 @@ public sealed record KubeletSettings
 
     public IReadOnlyList<string> NodeAddresses { get; init; } = [];
 
+    public IReadOnlyList<string> ExternalAddresses { get; init; } = [];
+
     public bool RegisterNode { get; init; }
 
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
@@ -185,6 +187,9 @@ public sealed record KubeletSettings
             CgroupRoot = flags.CgroupRoot ?? "/",
             CgroupDriver = NodeFlags.Driver(flags.CgroupDriver, flags.CgroupRoot ?? "/"),
             NodeAddresses = [.. flags.NodeIp.Select(EndpointRules.Canonical)],
+            ExternalAddresses = [.. flags.NodeExternalIp.Select(text => System.Net.IPAddress.TryParse(text, out _)
+                ? EndpointRules.Canonical(text)
+                : throw new FlagException($"invalid argument \"{text}\" for \"--node-external-ip\" flag: must be an IP address"))],
             RegisterNode = flags.RegisterNode ?? true,
             Labels = NodeFlags.Labels(flags.NodeLabels),
             Taints = NodeFlags.Taints(flags.RegisterWithTaints),

@@ -113,6 +113,7 @@ public static class NodeBuilder
 
     public static IReadOnlyList<NodeAddress> Addresses(KubeletSettings settings) =>
         [.. settings.NodeAddresses.Select(a => new NodeAddress { Type = "InternalIP", Address = a }),
+            .. settings.ExternalAddresses.Select(a => new NodeAddress { Type = "ExternalIP", Address = a }),
             new NodeAddress { Type = "Hostname", Address = settings.NodeName }];
 
     public static NodeStatus Status(

@@ -15,6 +15,12 @@ public sealed class CommandException(string message) : Exception(message)
 /// <summary>Runs the node's network programs (iptables-restore, ip, conntrack). The one way out of this process.</summary>
 public interface ICommandRunner
 {
+    /// <summary>A number that stays the same while no rule of nftables changes where the programs run. Null if it is not known.</summary>
+    uint? NftablesGeneration => null;
+
+    /// <summary>The same for iptables.</summary>
+    uint? IptablesGeneration => null;
+
     /// <exception cref="CommandException">The program is not installed.</exception>
     Task<CommandResult> RunAsync(string program, IReadOnlyList<string> arguments, string? input, CancellationToken cancellationToken);
 }

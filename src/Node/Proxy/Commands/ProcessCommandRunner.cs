@@ -7,6 +7,8 @@ namespace MiniKube.Node.Proxy.Commands;
 /// <summary>Starts real processes in this process's own network namespace. A cancelled run is killed.</summary>
 public sealed class ProcessCommandRunner : ICommandRunner
 {
+    public uint? NftablesGeneration => RulesetGeneration.Read();
+
     public async Task<CommandResult> RunAsync(string program, IReadOnlyList<string> arguments, string? input,
         CancellationToken cancellationToken)
     {

@@ -11,10 +11,10 @@ using MiniKube.Node.Proxy.Services;
 namespace MiniKube.Node.Proxy.Composition;
 
 /// <summary>Writes the rules of one address family. Service rules use iptables or nftables, depending on the mode. Pod network rules
-/// always use iptables. Rules that the other mode left behind are removed. Not thread-safe.</summary>
+/// always use iptables. Rules that the other mode left behind are removed. Writes must not overlap.</summary>
 /// <param name="clusterCidr">The network of all pods in this family.</param>
 /// <param name="servesServices">False if another proxy writes the rules of Services.</param>
-public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandRunner commands, bool servesServices = true)
+public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandRunner commands, bool servesServices = true) : IKernelRules
 {
     private readonly IptablesSync _iptables = new(new ProcessIptables(commands, IpFamily.Of(clusterCidr)), ["filter", "nat"],
         servesServices ? null : ServiceHandover.Keeps);
@@ -36,6 +36,9 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
     /// <summary>Whether the last write left a part of a large change for the next one.</summary>
     public bool IsBehind => Batches?.HasMore == true;
 
+    /// <summary>The networks of the addresses that have node ports; null for all addresses.</summary>
+    public IReadOnlyList<string>? NodePortNetworks { get; set; }
+
     public int HeldChains => _iptables.HeldChains + _nftables.HeldChains;
 
     /// <summary>Writes one batch of the changes. The first write includes all ports, as the kernel may already have their rules.</summary>
@@ -48,11 +51,14 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
     {
         if (!servesServices) return await ApplyWithoutServicesAsync(ports, addPodNetwork, cancellationToken);
         if (!_isFirstWrite && Batches is not null) ports = Batches.Next(Written, ports);
-        var rules = usesNftables ? new RuleSet(Family) : ServiceRules.Build(ports, clusterCidr, healthCheckPort, _rulesOfPort);
+        var rules = usesNftables ? new RuleSet(Family)
+            : ServiceRules.Build(ports, clusterCidr, healthCheckPort, _rulesOfPort, NodePortNetworks);
+        if (usesNftables && ports.Any(port => port.HealthCheckNodePort > 0)) BaseRules.AcceptHealthChecks(rules, healthCheckPort);
         addPodNetwork(rules);
         answered = answered.Where(network => IpFamily.Of(network) == Family);
         var changed = 0;
-        if (usesNftables) changed = await _nftables.ApplyAsync(_nftRules.Build(ports, healthCheckPort, answered), cancellationToken);
+        if (usesNftables)
+            changed = await _nftables.ApplyAsync(_nftRules.Build(ports, healthCheckPort, answered, NodePortNetworks), cancellationToken);
         else AnsweredAddresses.AddRules(rules, answered);
         changed += await _iptables.ApplyAsync(rules, cancellationToken);
         if (_isFirstWrite && !usesNftables) await _nftables.RemoveAsync(cancellationToken);
@@ -60,9 +66,11 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
         return changed;
     }
 
-    /// <summary>Whether somebody else has changed the rules. The next write then starts from what the kernel holds.</summary>
-    public async Task<bool> LostRulesAsync(CancellationToken cancellationToken) =>
-        await _iptables.LostRulesAsync(cancellationToken) | await _nftables.LostRulesAsync(cancellationToken);
+    public async Task<bool> LooksIntactAsync(CancellationToken cancellationToken) =>
+        await _iptables.LooksIntactAsync(cancellationToken) & await _nftables.LooksIntactAsync(cancellationToken);
+
+    public async Task<bool> ConfirmLossAsync(CancellationToken cancellationToken) =>
+        await _iptables.ConfirmLossAsync(cancellationToken) | await _nftables.ConfirmLossAsync(cancellationToken);
 
     /// <summary>The ports count as written, so that the node still answers for the addresses of their load balancers.</summary>
     private async Task<int> ApplyWithoutServicesAsync(IReadOnlyList<ServicePortState> ports, Action<RuleSet> addPodNetwork,

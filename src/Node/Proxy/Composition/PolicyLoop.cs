@@ -24,6 +24,7 @@ public sealed class PolicyLoop : IDisposable
 {
     private const string Rules = "policies";
     private const string Check = "check";
+    private const string Loss = "loss";
 
     private readonly ProxyOptions _options;
     private readonly InformerFactory _informers;
@@ -36,6 +37,7 @@ public sealed class PolicyLoop : IDisposable
     private readonly SharedInformer<NetworkPolicy> _policies;
     private readonly SharedInformer<KubeNode> _nodes;
     private readonly WorkQueue<string> _queue;
+    private readonly RuleChecks _checks;
     private readonly PodAddresses _addresses = new();
     private readonly ReleasedAddresses _released;
     private SharedInformer<PolicyPod>? _pods;
@@ -58,6 +60,7 @@ public sealed class PolicyLoop : IDisposable
             .ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), tables));
         _podPackets = new PodPacketLoop(options, _addresses, commands, time, log) { Events = events };
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
+        _checks = new RuleChecks(_iptables.Values, () => _queue.Add(Loss), time, log);
         _released = new ReleasedAddresses(options.NodeName, commands, time, log) { MultiTenant = options.MultiTenant };
         _policies = informers.For<NetworkPolicy>();
         _nodes = informers.For<KubeNode>();
@@ -97,8 +100,15 @@ public sealed class PolicyLoop : IDisposable
         await Task.WhenAll(_policies.WaitForSyncAsync(cancellationToken), _nodes.WaitForSyncAsync(cancellationToken));
         _queue.Add(Rules);
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
-        await Task.WhenAll(_released.RunAsync(cancellationToken), ReconcileLoop.RunAsync(
-            _queue, 1, (key, token) => key == Check ? CheckAsync(token) : SyncAsync(token), _log, cancellationToken));
+        await Task.WhenAll(_released.RunAsync(cancellationToken), _checks.RunAsync(cancellationToken),
+            ReconcileLoop.RunAsync(_queue, 1, ReconcileAsync, _log, cancellationToken));
+    }
+
+    private async Task ReconcileAsync(string what, CancellationToken cancellationToken)
+    {
+        if (what == Check) await CheckAsync(cancellationToken);
+        else if (what == Rules) await SyncAsync(cancellationToken);
+        else if (await _checks.ConfirmLossAsync(cancellationToken)) _queue.Add(Rules);
     }
 
     /// <summary>Until the first write, the rules of an earlier proxy process tell whether there are policies. If they are gone, as after
@@ -241,8 +251,6 @@ public sealed class PolicyLoop : IDisposable
             WatchAddresses();
             _queue.Add(Rules);
         }
-        if (!(await Task.WhenAll(_iptables.Values.Select(t => t.LostRulesAsync(cancellationToken)))).Contains(true)) return;
-        _log.RulesLost();
-        _queue.Add(Rules);
+        _checks.Request();
     }
 }

@@ -30,6 +30,8 @@ public sealed class ProxyLoop : IDisposable
     private const string Rules = "rules";
     private const string Routes = "routes";
     private const string Check = "check";
+    private const string Loss = "loss";
+    private const string LeavingTaint = "ToBeDeletedByClusterAutoscaler";
     private static readonly TimeSpan RouteRetry = TimeSpan.FromSeconds(3);
     private readonly ProxyOptions _options;
     private readonly string _nodeName;
@@ -52,6 +54,7 @@ public sealed class ProxyLoop : IDisposable
     private readonly SharedInformer<EndpointSlice> _slices;
     private readonly SharedInformer<KubeNode> _nodes;
     private readonly WorkQueue<string> _queue;
+    private readonly RuleChecks _checks;
     private readonly Dictionary<IpFamily, ServiceTable> _tables = [];
     private volatile string? _problem = "rules were not written yet";
     private DateTimeOffset _lastRules = DateTimeOffset.MinValue;
@@ -79,6 +82,7 @@ public sealed class ProxyLoop : IDisposable
             _apiConnections = new ApiConnections(nodeName, commands, events);
         _loadBalancers = [.. options.LoadBalancerCidrs.Select(IPNetwork.Parse)];
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30))) { Name = "proxy" };
+        _checks = new RuleChecks(_families, () => _queue.Add(Loss), time, log);
         _services = informers.For<Service>(labelSelector: Proxied);
         _slices = informers.For<EndpointSlice>(labelSelector: Proxied);
         _nodes = informers.For<KubeNode>();
@@ -97,6 +101,10 @@ public sealed class ProxyLoop : IDisposable
     /// <summary>The reason why the node cannot answer for load balancer addresses, or null.</summary>
     public string? AddressProblem => _failover?.Problem;
 
+    /// <summary>The reason why load balancers should send no new connections to this node, or null.</summary>
+    public string? NodeProblem => _nodes.Lister.Get(null, _nodeName) is { } self
+        && (self.IsBeingDeleted || self.Spec?.Taints?.Any(taint => taint.Key == LeavingTaint) == true) ? "the node is being removed" : null;
+
     /// <summary>
     /// Runs until cancelled. The first write waits for complete caches, so that a restarted proxy never removes rules it merely does not
     /// know of yet.
@@ -110,6 +118,7 @@ public sealed class ProxyLoop : IDisposable
         _queue.Add(Rules);
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
         var loops = new LoopGroup(_time).Add("flows", stop => Task.WhenAll(_flows.Values.Select(flows => flows.RunAsync(stop))))
+            .Add("checks", _checks.RunAsync)
             .Add("writes", stop => ReconcileLoop.RunAsync(_queue, 1, ReconcileAsync, _log, stop));
         if (_failover is not null) loops.Add("load balancer addresses", _failover.RunAsync);
         await loops.RunAsync(cancellationToken);
@@ -126,7 +135,8 @@ public sealed class ProxyLoop : IDisposable
 
     private static bool Differs(KubeNode old, KubeNode now) =>
         old.IsBeingDeleted != now.IsBeingDeleted || ZoneOf(old) != ZoneOf(now) || TunnelEnd.Of(old) != TunnelEnd.Of(now) ||
-        !old.PodCidrs.SequenceEqual(now.PodCidrs) || !old.InternalIPs.SequenceEqual(now.InternalIPs);
+        !old.PodCidrs.SequenceEqual(now.PodCidrs) || !old.InternalIPs.SequenceEqual(now.InternalIPs)
+        || !old.ExternalIPs.SequenceEqual(now.ExternalIPs);
 
     private static string? ZoneOf(KubeNode? node) => node?.Labels.GetValueOrDefault(WellKnownLabels.Zone);
 
@@ -134,6 +144,7 @@ public sealed class ProxyLoop : IDisposable
     {
         Rules => SyncRulesAsync(cancellationToken),
         Routes => SyncRoutesAsync(cancellationToken),
+        Loss => ConfirmLossAsync(cancellationToken),
         _ => CheckAsync(cancellationToken),
     };
 
@@ -188,11 +199,15 @@ public sealed class ProxyLoop : IDisposable
     {
         var (family, self) = (rules.Family, _nodes.Lister.Get(null, _nodeName));
         var nodeIP = family.First(self?.InternalIPs ?? []);
-        if (!_tables.TryGetValue(family, out var table) || table.Zone != ZoneOf(self) || table.NodeIP != nodeIP)
+        var externalIP = family.First(self?.ExternalIPs ?? []);
+        rules.NodePortNetworks = NodePortAddresses.Of(_options.NodePortAddresses, family, nodeIP);
+        if (!_tables.TryGetValue(family, out var table)
+            || (table.Zone, table.NodeIP, table.ExternalIP) != (ZoneOf(self), nodeIP, externalIP))
         {
             _tables[family] = table = new ServiceTable(family, _nodeName, ZoneOf(self), _options.NamespaceSizeLimit)
             {
                 NodeIP = nodeIP,
+                ExternalIP = externalIP,
                 HasSessionAffinity = _features.HasSessionAffinity,
             };
         }
@@ -239,16 +254,17 @@ public sealed class ProxyLoop : IDisposable
         if (_routes.Problem is not null) _queue.AddAfter(Routes, RouteRetry);
     }
 
+    private async Task ConfirmLossAsync(CancellationToken cancellationToken)
+    {
+        if (await _checks.ConfirmLossAsync(cancellationToken)) _queue.Add(Rules);
+    }
+
     /// <summary>Somebody may flush tables, routes or addresses behind our back (a firewall's reload): look for it now and then.</summary>
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
         _queue.Add(Routes);
-        if ((await Task.WhenAll(_families.Select(f => f.LostRulesAsync(cancellationToken)))).Contains(true))
-        {
-            _log.RulesLost();
-            _queue.Add(Rules);
-        }
+        _checks.Request();
         await _addresses.RestoreAsync(cancellationToken);
         if (_apiConnections is not null) await _apiConnections.ReportAsync(cancellationToken);
     }

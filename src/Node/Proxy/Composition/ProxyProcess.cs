@@ -88,6 +88,7 @@ internal static class ProxyProcess
         const HealthEndpoints Both = HealthEndpoints.Readyz | HealthEndpoints.Healthz;
         var checks = new HealthChecks();
         checks.Add("rules", Both, () => loop.Problem ?? loop.AddressProblem);
+        checks.Add("node", HealthEndpoints.Healthz, () => loop.NodeProblem);
         checks.Add("routes", Both, () => loop.RouteProblem);
         if (policies is not null) checks.Add("policies", Both, () => policies.Problem);
         return checks;
@@ -97,7 +98,12 @@ internal static class ProxyProcess
     {
         var programs = await IptablesPrograms.ChooseAsync(cancellationToken) ?? IptablesPrograms.Default;
         if (programs != IptablesPrograms.Default) log.IptablesChosen(programs.NameOf("iptables"));
-        return new IptablesCommandRunner(new ProcessCommandRunner(), programs);
+        var commands = new ProcessCommandRunner();
+        var version = await commands.RunAsync("sh", ["-c", $"{programs.NameOf("iptables")} --version"], null, cancellationToken);
+        return new IptablesCommandRunner(commands, programs)
+        {
+            UsesNftables = version.Output.Contains("nf_tables", StringComparison.Ordinal),
+        };
     }
 
     internal static async Task CleanUpAsync(ICommandRunner commands, ILogger log, CancellationToken cancellationToken)

@@ -6,6 +6,9 @@ namespace MiniKube.Node.Proxy.Iptables;
 /// <summary>A packet filter of the node, as iptables-save and iptables-restore see it.</summary>
 public interface IIptables
 {
+    /// <inheritdoc cref="ICommandRunner.IptablesGeneration"/>
+    uint? Generation => null;
+
     /// <summary>A table in the text form of iptables-save.</summary>
     Task<string> SaveAsync(string table, CancellationToken cancellationToken);
 
@@ -22,6 +25,8 @@ public interface IIptables
 public sealed class ProcessIptables(ICommandRunner commands, IpFamily? family = null) : IIptables
 {
     private readonly string _program = ProgramOf(family ?? IpFamily.V4);
+
+    public uint? Generation => commands.IptablesGeneration;
 
     public static string ProgramOf(IpFamily family) => family == IpFamily.V4 ? "iptables" : "ip6tables";
 

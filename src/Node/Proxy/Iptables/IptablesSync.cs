@@ -1,13 +1,15 @@
+using System.Collections.Concurrent;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy.Iptables;
 
 /// <summary>Makes the kernel's tables hold a rule set. Remembers what it wrote, so that a later change costs only its own chains;
-/// reads the kernel back at the start and whenever that memory may be wrong. Not for concurrent use.</summary>
+/// reads the kernel back at the start and whenever that memory may be wrong. Writes must not overlap.</summary>
 /// <param name="tables">The tables to write; null for all.</param>
 /// <param name="owns">Which chains may be rewritten and removed; null for <see cref="RuleSet.Owns"/>.</param>
 public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tables = null, Func<string, bool>? owns = null)
+    : IKernelRules
 {
     /// <summary>Reading a large table takes seconds, so most checks of one look only at the canary.</summary>
     public const int ChecksPerFullCheck = 10;
@@ -19,8 +21,17 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
     private readonly Dictionary<string, SavedTable> _held = new(StringComparer.Ordinal);
 
     /// <summary>For each table, the differences that remained after they were rewritten.</summary>
-    private readonly Dictionary<string, Difference> _harmless = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Difference> _harmless = new(StringComparer.Ordinal);
     private RuleSet? _applied;
+
+    /// <summary>That of the last write that succeeded.</summary>
+    private volatile RuleSet? _completed;
+
+    /// <summary>That of the latest write, which may still be under way.</summary>
+    private volatile RuleSet? _latest;
+
+    /// <summary>The kernel's generation at the last full check that found no difference.</summary>
+    private uint? _verified;
     private int _checks;
 
     /// <summary>Chains in the tables now, as far as known.</summary>
@@ -32,6 +43,7 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
     {
         var changed = 0;
         _applied = null;
+        _latest = wanted;
         foreach (var table in _tables)
         {
             var held = await HeldAsync(table, cancellationToken);
@@ -42,20 +54,38 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
             _held[table] = Holding(table, wanted, held);
             changed += script.ChangedChains;
         }
-        _applied = wanted;
+        _applied = _completed = wanted;
         return changed;
     }
 
-    /// <summary>Forgets what was written if somebody else has changed our rules, and says whether that was so.</summary>
-    public async Task<bool> LostRulesAsync(CancellationToken cancellationToken)
+    public async Task<bool> LooksIntactAsync(CancellationToken cancellationToken)
     {
+        var generation = iptables.Generation;
+        if (_latest is not { } wanted || (generation is not null && generation == _verified)) return true;
+
         var isFullCheck = ++_checks % ChecksPerFullCheck == 0;
+        var isVerified = true;
+        foreach (var table in _tables.Where(table => wanted.Table(table)[RuleSet.Canary] is not null))
+        {
+            var isCompared = isFullCheck || wanted.Table(table).Count <= MaxRulesOfSmallTable;
+            isVerified &= isCompared;
+            var isIntact = isCompared
+                ? await LooksEqualAsync(table, wanted, cancellationToken)
+                : await iptables.HasRulesAsync(table, RuleSet.Canary, cancellationToken);
+            if (!isIntact) return false;
+        }
+
+        if (isVerified) _verified = generation;
+        return true;
+    }
+
+    public async Task<bool> ConfirmLossAsync(CancellationToken cancellationToken)
+    {
         foreach (var table in _tables)
         {
             if (!_held.TryGetValue(table, out var held) || !held.Owned.ContainsKey(RuleSet.Canary)) continue;
-            var isIntact = _applied is { } applied && (isFullCheck || applied.Table(table).Count <= MaxRulesOfSmallTable)
-                ? await MatchesAsync(table, applied, cancellationToken)
-                : await iptables.HasRulesAsync(table, RuleSet.Canary, cancellationToken);
+            var isIntact = await iptables.HasRulesAsync(table, RuleSet.Canary, cancellationToken)
+                && (_applied is not { } applied || await MatchesAsync(table, applied, cancellationToken));
             if (isIntact) continue;
             _held.Clear();
             return true;
@@ -87,9 +117,22 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
         }
     }
 
-    private async Task<Difference> CompareAsync(string table, RuleSet wanted, CancellationToken cancellationToken)
+    /// <summary>A chain that a write has changed during the reading may have either content, so it counts as equal.</summary>
+    private async Task<bool> LooksEqualAsync(string table, RuleSet wanted, CancellationToken cancellationToken)
     {
+        var before = _completed ?? wanted;
         var saved = SavedTable.Parse(await iptables.SaveAsync(table, cancellationToken), owns);
+        var now = _latest!;
+        if (before != now) saved.AssumeWritten(before.Table(table), now.Table(table));
+        var found = Compare(table, now, saved);
+        return found.Script.Length == 0 || found == _harmless.GetValueOrDefault(table);
+    }
+
+    private async Task<Difference> CompareAsync(string table, RuleSet wanted, CancellationToken cancellationToken) =>
+        Compare(table, wanted, SavedTable.Parse(await iptables.SaveAsync(table, cancellationToken), owns));
+
+    private static Difference Compare(string table, RuleSet wanted, SavedTable saved)
+    {
         var rules = wanted.Table(table);
         return new Difference(RestoreScript.For(table, rules, wanted.Jumps, saved).Text, saved.PrintExcept(rules));
     }

@@ -33,6 +33,14 @@ public sealed class SavedTable
         return string.Join('\n', chains.Concat(jumps).Order(StringComparer.Ordinal));
     }
 
+    /// <summary>Makes the chains that differ between two rule sets look as the later one has them.</summary>
+    public void AssumeWritten(TableRules before, TableRules after)
+    {
+        foreach (var (chain, _) in before.Chains.Where(chain => after[chain.Key] is null)) Owned.Remove(chain);
+        foreach (var (chain, rules) in after.Chains.Where(chain => before[chain.Key]?.SequenceEqual(chain.Value) != true))
+            Owned[chain] = rules;
+    }
+
     private void Declare(string chain, Func<string, bool> owns)
     {
         if (owns(chain)) Owned.TryAdd(chain, []);

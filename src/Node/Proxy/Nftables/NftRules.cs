@@ -31,15 +31,16 @@ public sealed class NftRules(string clusterCidr)
 
     /// <param name="healthCheckPort">Where this node answers what is asked on the health check node ports.</param>
     /// <param name="answered">The networks of the load balancer addresses for which this node answers.</param>
-    public NftTable Build(IReadOnlyList<ServicePortState> ports, int healthCheckPort, IEnumerable<IPNetwork> answered)
+    public NftTable Build(IReadOnlyList<ServicePortState> ports, int healthCheckPort, IEnumerable<IPNetwork> answered,
+        IReadOnlyList<string>? nodePortNetworks = null)
     {
         _affinity.Update(ports);
-        var table = Base(healthCheckPort, answered);
+        var table = Base(healthCheckPort, answered, nodePortNetworks);
         foreach (var port in ports) table.Add(_ofPort.GetValue(port, RulesOf));
         return table;
     }
 
-    private NftTable Base(int healthCheckPort, IEnumerable<IPNetwork> answered)
+    private NftTable Base(int healthCheckPort, IEnumerable<IPNetwork> answered, IReadOnlyList<string>? nodePortNetworks)
     {
         var (table, loopback) = (new NftTable(TableOf(_family)), _family == IpFamily.V4 ? "127.0.0.0/8" : "::1");
         table.Declare("map", "service-ips", $"type {AddressType} . inet_proto . inet_service : verdict");
@@ -51,7 +52,8 @@ public sealed class NftRules(string clusterCidr)
             $"{Ip} daddr . meta l4proto . th dport vmap @service-ips",
             $"{Ip} daddr @cluster-ips reject",
             .. answered.Select(n => $"{Ip} daddr {IpFamily.Text(n)} fib daddr type local meta l4proto {{ tcp, udp, sctp }} reject"),
-            $"fib daddr type local {Ip} daddr != {loopback} meta l4proto . th dport vmap @service-nodeports",
+            .. (nodePortNetworks?.Select(network => $"{Ip} daddr {network} ") ?? [""])
+                .Select(only => $"{only}fib daddr type local {Ip} daddr != {loopback} meta l4proto . th dport vmap @service-nodeports"),
         ]);
         table.AddChain("health-check", $"meta l4proto tcp redirect to :{healthCheckPort}");
         // Before the table nat of iptables (-100), where the host ports of pods match every address of the node.

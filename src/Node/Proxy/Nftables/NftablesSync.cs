@@ -3,17 +3,21 @@ using MiniKube.Node.Proxy.Commands;
 namespace MiniKube.Node.Proxy.Nftables;
 
 /// <summary>Makes a table of nftables hold what is wanted. The first write replaces it in one transaction, and later ones change only what
-/// differs. Not for concurrent use.</summary>
+/// differs. Writes must not overlap.</summary>
 /// <param name="table">With its family: <c>ip kube-proxy</c>.</param>
-public sealed class NftablesSync(ICommandRunner commands, string table)
+public sealed class NftablesSync(ICommandRunner commands, string table) : IKernelRules
 {
     /// <summary>Edits of single chains and maps cannot be detected cheaply. Like kube-proxy, the proxy therefore rewrites all of them now
     /// and then: with the default period, every half hour.</summary>
     internal const int ChecksPerRewrite = 60;
 
-    private NftTable? _held;
+    private volatile NftTable? _held;
     private bool _hasLeftovers;
     private int _checks;
+    private volatile bool _isRewriteDue;
+
+    /// <summary>The kernel's generations at the last listing and after the last rewrite.</summary>
+    private uint? _listed, _rewritten;
 
     public int HeldChains => _held?.Chains ?? 0;
 
@@ -37,18 +41,32 @@ public sealed class NftablesSync(ICommandRunner commands, string table)
         return change.ChangedChains;
     }
 
-    /// <summary>Forgets what was written if somebody else has emptied or removed the table, and says whether that was so.</summary>
-    public async Task<bool> LostRulesAsync(CancellationToken cancellationToken)
+    public async Task<bool> LooksIntactAsync(CancellationToken cancellationToken)
+    {
+        if (_held is not { } held) return true;
+
+        var generation = commands.NftablesGeneration;
+        if (++_checks % ChecksPerRewrite == 0 && (generation is null || generation != _rewritten)) _isRewriteDue = true;
+        if (_isRewriteDue) return false;
+        if (generation is not null && generation == _listed) return true;
+
+        var isIntact = await HasHookAsync(held, cancellationToken);
+        if (isIntact) _listed = generation;
+        return isIntact;
+    }
+
+    public async Task<bool> ConfirmLossAsync(CancellationToken cancellationToken)
     {
         if (_held is null) return false;
-        var listed = await commands.RunAsync("nft", ["--json", $"list chain {table} {_held.LastHook}"], null, cancellationToken);
-        var isLost = !listed.Output.Contains("\"rule\"", StringComparison.Ordinal);
-        if (!isLost && ++_checks % ChecksPerRewrite == 0)
+        var isLost = !await HasHookAsync(_held, cancellationToken);
+        if (!isLost && _isRewriteDue)
         {
             var rewritten = await commands.RunAsync("nft", ["-f", "-"], _held.Rewrite(), cancellationToken);
             isLost = rewritten.ExitCode != 0;
+            _rewritten = commands.NftablesGeneration;
         }
 
+        _isRewriteDue = false;
         _held = isLost ? null : _held;
         return isLost;
     }
@@ -65,5 +83,12 @@ public sealed class NftablesSync(ICommandRunner commands, string table)
         {
             // It is not installed.
         }
+    }
+
+    /// <summary>False if somebody else has emptied or removed the table.</summary>
+    private async Task<bool> HasHookAsync(NftTable held, CancellationToken cancellationToken)
+    {
+        var listed = await commands.RunAsync("nft", ["--json", $"list chain {table} {held.LastHook}"], null, cancellationToken);
+        return listed.Output.Contains("\"rule\"", StringComparison.Ordinal);
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.Node.Proxy.PodNetwork;
@@ -6,6 +7,7 @@ namespace MiniKube.Node.Proxy.PodNetwork;
 public static class KernelSettings
 {
     private const string FragmentSeconds = "1", FragmentBytes = "268435456";
+    private const int MaxScaledConnections = 1_048_576;
     private const string FragmentsWhy = "prevents a pod from exhausting fragment reassembly memory";
 
     /// <summary>The address families that the kernel has, whether the cluster uses them or not.</summary>
@@ -24,12 +26,35 @@ public static class KernelSettings
             yield return ("net/ipv4/ipfrag_high_thresh", FragmentBytes, FragmentsWhy);
         }
         yield return ("net/netfilter/nf_conntrack_tcp_timeout_close_wait", "3600", "a half-closed connection can be idle for an hour");
+        if ((long)options.ConntrackTcpTimeoutEstablished.TotalSeconds is > 0 and var seconds)
+            yield return ("net/netfilter/nf_conntrack_tcp_timeout_established", Text(seconds), "dead connections leave the table");
+        foreach (var setting in TableSizes(options).Where(size => IsBelow(size.Path, size.Least)))
+            yield return (setting.Path, Text(setting.Least), "a full table of connections drops new ones");
         if (!options.Families.Contains(IpFamily.V6)) yield break;
-        yield return ("net/ipv6/conf/all/forwarding", "1", "the node routes for its pods");
+
+        // On a machine, its agent does that, after it has made sure that the machine still accepts router advertisements.
+        if (!options.SharesMachine) yield return ("net/ipv6/conf/all/forwarding", "1", "the node routes for its pods");
         if (!options.HasPodNetwork || !options.MultiTenant) yield break;
         yield return ("net/netfilter/nf_conntrack_frag6_timeout", FragmentSeconds, FragmentsWhy);
         yield return ("net/netfilter/nf_conntrack_frag6_high_thresh", FragmentBytes, FragmentsWhy);
     }
+
+    /// <summary>As in kube-proxy, they are only ever raised. They belong to the whole machine, so a node in a namespace leaves them.
+    /// </summary>
+    internal static IEnumerable<(string Path, long Least)> TableSizes(ProxyOptions options)
+    {
+        if (!options.SharesMachine || options.ConntrackMaxPerCore == 0) return [];
+
+        var scaled = (long)options.ConntrackMaxPerCore * Environment.ProcessorCount;
+        var connections = scaled > MaxScaledConnections ? MaxScaledConnections : Math.Max(scaled, options.ConntrackMin);
+        return [("net/netfilter/nf_conntrack_max", connections), ("net/netfilter/nf_conntrack_buckets", connections / 4)];
+    }
+
+    private static bool IsBelow(string path, long least) =>
+        !long.TryParse(File.Exists("/proc/sys/" + path) ? File.ReadAllText("/proc/sys/" + path) : "", CultureInfo.InvariantCulture,
+            out var value) || value < least;
+
+    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Sets what is not set; returns the switches that could not be set, each with the reason.</summary>
     public static IReadOnlyList<string> Apply(ProxyOptions options)

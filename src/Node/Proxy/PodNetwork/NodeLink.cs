@@ -14,6 +14,8 @@ public sealed record NodeLink(string Name, int Index, string Mac, int Mtu, bool 
 {
     public bool IsUp { get; init; }
 
+    public IReadOnlyList<string> AddressesV6 { get; init; } = [];
+
     /// <summary>For a tunnel, the address that its packets are sent from.</summary>
     public string TunnelSource { get; init; } = "";
 
@@ -32,6 +34,7 @@ public sealed record NodeLink(string Name, int Index, string Mac, int Mtu, bool 
         return new NodeLink(link.Text("ifname"), link.GetProperty("ifindex").GetInt32(), link.Text("address"),
             link.GetProperty("mtu").GetInt32(), link.Text("link_type") == "ether" && !flags.Contains("NOARP"), [.. addresses])
         {
+            AddressesV6 = [.. link.Items("addr_info").Where(a => a.Text("family") == "inet6").Select(a => a.Text("local"))],
             IsUp = flags.Contains("UP"),
             TunnelSource = link.Text("linkinfo", "info_data", "local"),
         };

@@ -72,7 +72,10 @@ public sealed class PodRoutes(ProxyOptions options, string nodeName, ICommandRun
         Route[] routes = [.. peers.Select(peer => choices[peer].UsesTunnel || requesting.Contains(peer)
             ? new Route($"{peer.PodCidr}", peer.Address, UsesTunnel: true)
             : new Route($"{peer.PodCidr}", peer.NodeIP))];
-        return await ApplyAsync(IpFamily.V4, routes, cancellationToken) ?? (problem is null ? null : "cannot write the tunnel: " + problem);
+        Route[] routesV6 = [.. peers.Where(p => p.AddressV6 is not null).Select(p => new Route($"{p.PodCidrV6}", p.AddressV6!, true))];
+        var refusal = await ApplyAsync(IpFamily.V4, routes, cancellationToken);
+        var refusalV6 = _tables.ContainsKey(IpFamily.V6) ? await ApplyAsync(IpFamily.V6, routesV6, cancellationToken) : null;
+        return refusal ?? refusalV6 ?? (problem is null ? null : "cannot write the tunnel: " + problem);
     }
 
     /// <summary>When the annotations stop asking for the tunnel, both ends must leave it at once. A request from before the peer had its

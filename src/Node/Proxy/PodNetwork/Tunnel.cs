@@ -48,6 +48,8 @@ public sealed class Tunnel(ICommandRunner commands, OpenSocket open, ILogger log
         }
         if (device?.Addresses.Any(a => a.Address == self.Address) != true)
             await RunAsync("ip", $"address replace {self.Address}/32 dev {Device}", cancellationToken);
+        if (self.AddressV6 is not null && device?.AddressesV6.Contains(self.AddressV6) != true)
+            await RunAsync("ip", $"address replace {self.AddressV6}/128 dev {Device} nodad", cancellationToken);
     }
 
     /// <summary>Makes the entries of the device lead to these nodes. An entry that the kernel refuses does not hold up the others.
@@ -58,7 +60,7 @@ public sealed class Tunnel(ICommandRunner commands, OpenSocket open, ILogger log
         CancellationToken cancellationToken)
     {
         var entries = await commands.ListAsync("bridge", ["fdb", "show", "dev", Device], cancellationToken);
-        var neighbors = await commands.ListAsync("ip", ["-4", "neighbor", "show", "dev", Device, "nud", "permanent"], cancellationToken);
+        var neighbors = await commands.ListAsync("ip", ["neighbor", "show", "dev", Device, "nud", "permanent"], cancellationToken);
         var changes = Changes(peers, entries.Where(e => e.Text("state") == "permanent"), neighbors).ToList();
         string? problem = null;
         foreach (var (program, arguments) in changes)
@@ -109,11 +111,11 @@ public sealed class Tunnel(ICommandRunner commands, OpenSocket open, ILogger log
         var macs = neighbors.Select(n => (Address: n.Text("dst"), Mac: n.Text("lladdr"))).ToHashSet();
         foreach (var peer in peers.Where(p => !nodeIPs.Contains((p.Mac, p.NodeIP))))
             yield return ("bridge", $"fdb replace {peer.Mac} dev {Device} dst {peer.NodeIP} self permanent");
-        foreach (var peer in peers.Where(p => !macs.Contains((p.Address, p.Mac))))
-            yield return ("ip", $"neighbor replace {peer.Address} lladdr {peer.Mac} dev {Device} nud permanent");
+        foreach (var (address, mac) in peers.SelectMany(p => p.Addresses, (p, address) => (address, p.Mac)).Where(n => !macs.Contains(n)))
+            yield return ("ip", $"neighbor replace {address} lladdr {mac} dev {Device} nud permanent");
         foreach (var mac in nodeIPs.Select(e => e.Mac).Except(peers.Select(p => p.Mac)))
             yield return ("bridge", $"fdb del {mac} dev {Device} self");
-        foreach (var address in macs.Select(n => n.Address).Except(peers.Select(p => p.Address)))
+        foreach (var address in macs.Select(n => n.Address).Except(peers.SelectMany(p => p.Addresses)))
             yield return ("ip", $"neighbor del {address} dev {Device}");
     }
 

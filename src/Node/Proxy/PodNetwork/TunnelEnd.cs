@@ -17,10 +17,18 @@ public sealed record TunnelEnd(IPNetwork PodCidr, string NodeIP)
     /// <summary>Whether its network is known to drop packets with the addresses of pods.</summary>
     public bool DropsDirectRoutes { get; init; }
 
+    /// <summary>Null unless the cluster has dual stack. Packets of IPv6 always take the tunnel, which itself runs on IPv4.</summary>
+    public IPNetwork? PodCidrV6 { get; init; }
+
     public bool NeedsTunnel => PodNetwork == "vxlan" || DropsDirectRoutes;
 
     /// <summary>The first address of the pod CIDR, which no pod gets.</summary>
     public string Address => PodCidr.BaseAddress.ToString();
+
+    /// <summary>The same for IPv6.</summary>
+    public string? AddressV6 => PodCidrV6 is { } network ? IpFamily.Text(network.BaseAddress) : null;
+
+    public IEnumerable<string> Addresses => AddressV6 is null ? [Address] : [Address, AddressV6];
 
     public string Mac => MacWith("02:89");
 
@@ -32,6 +40,7 @@ public sealed record TunnelEnd(IPNetwork PodCidr, string NodeIP)
         node is not null && RoutePlan.PodCidrs(node, IpFamily.V4) is [var cidr, ..] && IpFamily.V4.First(node.InternalIPs) is { } address
             ? new TunnelEnd(IPNetwork.Parse(cidr), address)
             {
+                PodCidrV6 = RoutePlan.PodCidrs(node, IpFamily.V6) is [var second, ..] ? IPNetwork.Parse(second) : null,
                 PodNetwork = node.Annotations.GetValueOrDefault(PodNetworkKey),
                 DropsDirectRoutes = node.Annotations.GetValueOrDefault(DirectRoutesKey) == "dropped",
             }

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy.PodNetwork;
@@ -14,6 +15,8 @@ public static class TunnelRules
         // A reply to another address than the tunnel's would not return through the tunnel, and rp_filter would drop the request.
         rules.Nat.Add(PodNetworkRules.Chain,
             new Rule { Source = "!" + clusterCidr, Match = $"-o {Tunnel.Device}", Target = "MASQUERADE --random-fully" });
+        if (rules.Family == IpFamily.V6) return;
+
         AdmitOnlyNodes(rules, nodeIP, [.. peers.Select(peer => peer.NodeIP).Distinct(StringComparer.Ordinal)]);
     }
 

@@ -15,6 +15,9 @@ internal sealed class HostPorts(ICommandRunner commands, ILogger log)
 
     private readonly Dictionary<string, PodAttachment> _restored = [];
 
+    /// <summary>The kernel's generation and the pods at the last check that found no damage.</summary>
+    private (uint?, string) _intact;
+
     /// <summary>A pod may have been in its teardown while its rules were restored. They would hide the next pod with that port.</summary>
     /// <exception cref="CommandException">The plugin failed.</exception>
     public async Task RemoveEndedAsync(IEnumerable<PodAttachment> pods, CancellationToken cancellationToken)
@@ -29,6 +32,10 @@ internal sealed class HostPorts(ICommandRunner commands, ILogger log)
     /// <exception cref="CommandException">The rules cannot be listed.</exception>
     public async Task<List<PodAttachment>> FindDamagedAsync(IReadOnlyList<PodAttachment> pods, CancellationToken cancellationToken)
     {
+        // Reading the table takes seconds in a large cluster.
+        var state = (commands.IptablesGeneration, Sandboxes: string.Join(' ', pods.Select(pod => pod.Sandbox)));
+        if (state.IptablesGeneration is not null && state == _intact) return [];
+
         List<PodAttachment> damaged = [];
         foreach (var family in IpFamily.All.Where(f => pods.Any(pod => pod.HasHostPorts(f))))
         {
@@ -38,6 +45,7 @@ internal sealed class HostPorts(ICommandRunner commands, ILogger log)
                 .ToLookup(line => line.Split(' ')[1]);
             damaged.AddRange(pods.Where(pod => pod.HasHostPorts(family) && !IsIntact(pod, rules)));
         }
+        if (damaged.Count == 0) _intact = state;
         return [.. damaged.Distinct()];
     }
 

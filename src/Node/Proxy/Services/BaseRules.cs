@@ -20,13 +20,31 @@ public static class BaseRules
     }
 
     /// <summary>Node ports are looked at last, after every address that is more specific.</summary>
-    public static void AddNodePortsJump(RuleSet rules) => rules.Nat.Add("KUBE-SERVICES", new Rule
+    /// <param name="networks">Those of the addresses that have node ports; null for all addresses.</param>
+    public static void AddNodePortsJump(RuleSet rules, IReadOnlyList<string>? networks)
     {
-        Destination = rules.Family == IpFamily.V6 ? "!::1" : null, // IPv6 cannot forward what was sent to it
-        Comment = "kubernetes service nodeports; NOTE: this must be the last rule in this chain",
-        Match = "-m addrtype --dst-type LOCAL",
-        Target = "KUBE-NODEPORTS",
-    });
+        var everywhere = rules.Family == IpFamily.V6 ? "!::1" : null; // IPv6 cannot forward what was sent to it
+        foreach (var destination in (IReadOnlyList<string?>?)networks ?? [everywhere])
+        {
+            rules.Nat.Add("KUBE-SERVICES", new Rule
+            {
+                Destination = destination,
+                Comment = "kubernetes service nodeports; NOTE: this must be the last rule in this chain",
+                Match = "-m addrtype --dst-type LOCAL",
+                Target = "KUBE-NODEPORTS",
+            });
+        }
+    }
+
+    /// <summary>For the mode nftables. A firewall opens the health check node port of a Service, but sees the port that it is redirected
+    /// to.</summary>
+    public static void AcceptHealthChecks(RuleSet rules, int healthCheckPort)
+    {
+        const string Chain = "MK-HEALTH-CHECKS";
+        rules.Filter.Add(Chain,
+            new Rule { Protocol = "tcp", Match = "-m conntrack --ctstate DNAT", DestinationPort = healthCheckPort, Target = "ACCEPT" });
+        rules.Jumps.Add(new Jump("filter", "INPUT", new Rule { Target = Chain }.ToString()));
+    }
 
     private static void AddMasquerade(TableRules nat)
     {

@@ -10,8 +10,11 @@ public sealed record EndpointSelection(IReadOnlyList<EndpointInfo> Cluster, IRea
     public static EndpointSelection For(ServicePortState port)
     {
         var any = Usable(port.Endpoints);
+
+        // Hints apply only to ready endpoints.
+        var near = any is [{ Ready: true }, ..] ? Near(any, e => e.ForNode) ?? Near(any, e => e.ForZone) : null;
         return new EndpointSelection(
-            port.UsesClusterEndpoints ? Near(any, e => e.ForNode) ?? Near(any, e => e.ForZone) ?? any : [],
+            port.UsesClusterEndpoints ? near ?? any : [],
             port.UsesLocalEndpoints ? Usable([.. port.Endpoints.Where(e => e.IsLocal)]) : [],
             any.Count > 0);
     }

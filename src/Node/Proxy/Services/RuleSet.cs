@@ -96,6 +96,6 @@ public sealed class RuleSet
     private static readonly HashSet<string> Named = new(StringComparer.Ordinal)
     {
         "KUBE-SERVICES", "KUBE-EXTERNAL-SERVICES", "KUBE-NODEPORTS", "KUBE-MARK-MASQ", "KUBE-POSTROUTING",
-        "KUBE-FORWARD", "KUBE-FIREWALL", "KUBE-PROXY-FIREWALL", Canary, "MK-POD-MASQ", "MK-POD-LIMIT",
+        "KUBE-FORWARD", "KUBE-FIREWALL", "KUBE-PROXY-FIREWALL", Canary, "MK-POD-MASQ", "MK-POD-LIMIT", "MK-HEALTH-CHECKS",
     };
 }

@@ -10,7 +10,7 @@ public sealed class ServiceRules(string clusterCidr, RuleSet rules, int healthCh
     /// <param name="healthCheckPort">Where this node answers what is asked on the health check node ports.</param>
     /// <param name="known">The rules of ports from earlier calls with the same other arguments, which saves making them again.</param>
     public static RuleSet Build(IEnumerable<ServicePortState> ports, string clusterCidr, int healthCheckPort,
-        ConditionalWeakTable<ServicePortState, RuleSet> known)
+        ConditionalWeakTable<ServicePortState, RuleSet> known, IReadOnlyList<string>? nodePortNetworks = null)
     {
         var all = new RuleSet(IpFamily.Of(clusterCidr)!);
         BaseRules.AddTo(all);
@@ -19,7 +19,7 @@ public sealed class ServiceRules(string clusterCidr, RuleSet rules, int healthCh
             all.Nat.Add(own.Nat);
             all.Filter.Add(own.Filter);
         }
-        BaseRules.AddNodePortsJump(all);
+        BaseRules.AddNodePortsJump(all, nodePortNetworks);
         return all;
 
         RuleSet Of(ServicePortState port)

@@ -30,6 +30,9 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
     /// <summary>The node's address in this family; null if it is not known.</summary>
     public string? NodeIP { get; init; }
 
+    /// <summary>Its external address in this family; null if it has none.</summary>
+    public string? ExternalIP { get; init; }
+
     /// <summary>False if the kernel cannot remember clients.</summary>
     public bool HasSessionAffinity { get; init; } = true;
 
@@ -103,7 +106,7 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
             .SelectMany(s => (s.Ports ?? []).Where(p => IsPort(p.Port)), (slice, port) => (Slice: slice, Port: port))
             .ToLookup(t => (t.Port.Name ?? "", t.Port.Protocol ?? "TCP"), t => (t.Slice, t.Port.Port!.Value));
         var external = spec.Type is "NodePort" or "LoadBalancer";
-        var balancers = spec.Type == "LoadBalancer" ? Sorted(IngressAddresses(service)) : [];
+        var balancers = spec.Type == "LoadBalancer" ? Sorted(BalancerAddresses(service)) : [];
         var ranges = spec.Type == "LoadBalancer" ? SortedRanges(ServiceTypes.SourceRanges(service), balancers) : [];
         foreach (var port in (spec.Ports ?? []).Where(p => IsPort(p.Port)))
         {
@@ -130,6 +133,15 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
     /// <summary>A load balancer in mode Proxy delivers to the node's own addresses, so its address must not be short-cut.</summary>
     private static IEnumerable<string> IngressAddresses(Service service) =>
         (service.Status?.LoadBalancer?.Ingress ?? []).Where(i => i.Ip is not null && i.IpMode is null or "VIP").Select(i => i.Ip!);
+
+    /// <summary>A load balancer on the nodes publishes their external addresses. It also answers on this node's internal address, to
+    /// which a cloud or a router may translate the external one.</summary>
+    private IEnumerable<string> BalancerAddresses(Service service)
+    {
+        var published = IngressAddresses(service).ToList();
+        var hasExternal = NodeLoadBalancers.HasNodeAddresses(service) && published.Exists(ip => ip == ExternalIP);
+        return hasExternal && NodeIP is not null ? [.. published, NodeIP] : published;
+    }
 
     private IReadOnlyList<EndpointInfo> EndpointsOf(IEnumerable<(EndpointSlice Slice, int Port)> targets)
     {

@@ -36,6 +36,7 @@ internal sealed class InitCommand(TimeProvider time)
     };
     private readonly Option<string?> _proxyMode =
         new("--proxy-mode") { Description = "packet filter for Services: iptables (default) or nftables", HelpName = "NAME" };
+    private readonly Option<bool?> _dualStack = new("--dual-stack") { Description = "give nodes, pods and Services IPv6 addresses, too" };
     private readonly MachineRestore _restore = new();
 
     public static Command Build(TimeProvider time)
@@ -46,7 +47,7 @@ internal sealed class InitCommand(TimeProvider time)
         Option[] options =
         [
             .. init._machine.All, .. init._networks.OfMachines, init._podNetwork, init._pool, init._proxyMode, .. init._backups.All,
-            init._apiAddress, init._disable, init._tenants, .. init._restore.All,
+            init._dualStack, init._apiAddress, init._disable, init._tenants, .. init._restore.All,
         ];
         foreach (var option in options) command.Options.Add(option);
         command.SetAction(init.RunAsync);
@@ -61,7 +62,7 @@ internal sealed class InitCommand(TimeProvider time)
         if (MachineFolder.IsJoining(paths)) UnfinishedChange.RequireNone(paths);
         var saved = Member.Find(result.Kinds, paths, time)?.RequireControlPlane();
         var isRestore = _restore.IsGiven(result, saved);
-        Option[] fixedByBackup = [.. _networks.OfMachines.Take(2), _podNetwork, _proxyMode, _tenants];
+        Option[] fixedByBackup = [.. _networks.OfMachines.Take(2), _podNetwork, _proxyMode, _dualStack, _tenants];
         if (isRestore && Array.Find(fixedByBackup, option => result.GetResult(option) is not null) is { } given)
             throw new CommandException($"{given.Name} cannot be combined with --restore: the cluster keeps what it had");
         if (isRestore && result.GetValue(_apiAddress) is "none")
@@ -108,6 +109,7 @@ internal sealed class InitCommand(TimeProvider time)
 
     private ClusterSpec Apply(ParseResult result, ClusterSpec spec)
     {
+        spec = spec with { DualStack = result.GetValue(_dualStack) ?? spec.DualStack };
         spec = _networks.Apply(result, _machine.Apply(result, spec)) with { ProxyMode = result.GetValue(_proxyMode) ?? spec.ProxyMode };
         var machine = _pool.Apply(result, spec.Machine!);
         return _disable.Apply(result, _tenants.Apply(result, spec)).On(machine with
@@ -121,6 +123,8 @@ internal sealed class InitCommand(TimeProvider time)
     private ClusterSpec Change(ParseResult result, ClusterSpec saved)
     {
         var spec = Apply(result, saved);
+        if (spec.DualStack != saved.DualStack)
+            throw new CommandException($"dual stack cannot be switched {(spec.DualStack ? "on" : "off")} in a cluster that exists");
         if (spec.Machine!.PodNetwork is "auto" or "vxlan" or "none")
             PodNetworkSetup.RequireChangeable(saved.Machine!.PodNetwork, spec.Machine.PodNetwork);
         return (spec.PodCidr, spec.ServiceCidr) == (saved.PodCidr, saved.ServiceCidr) ? spec

@@ -24,7 +24,12 @@ internal sealed class MachineOptions
     private readonly Option<string?> _address = new("--address", "--node-ip")
     {
         Description = "IPv4 address at which the other machines reach this one (default: that of the route to them); "
-            + "another one moves the only machine of a control plane",
+            + "another one moves the only machine of a control plane. With dual stack, an IPv6 address can follow after a comma",
+        HelpName = "IP",
+    };
+    private readonly Option<string[]> _external = new("--node-external-ip")
+    {
+        Description = "address at which clients reach this machine, which load balancers and Ingresses publish; none removes it",
         HelpName = "IP",
     };
     private readonly Option<string[]> _names = new("--tls-san")
@@ -54,9 +59,9 @@ internal sealed class MachineOptions
     public ClusterPaths Paths(ParseResult result) => ClusterPaths.Named(result.GetValue(State)) ?? DefaultFolders.Current().Real;
 
     public IEnumerable<Option> All =>
-        [_name, _address, _names, _resolvConf, _console, _runtime, .. _components.All, _config, _timeout, State];
+        [_name, _address, _external, _names, _resolvConf, _console, _runtime, .. _components.All, _config, _timeout, State];
 
-    public string? Address(ParseResult result) => result.GetValue(_address);
+    public string? Address(ParseResult result) => result.GetValue(_address)?.Split(',')[0];
 
     public TimeSpan Timeout(ParseResult result) => _timeout.Read(result);
 
@@ -65,7 +70,8 @@ internal sealed class MachineOptions
     public ClusterSpec New(ParseResult result, bool isControlPlane, string? address) => new ClusterSpec().On(new MachineSpec
     {
         Name = result.GetValue(_name) ?? new KeptData(Paths(result)).FormerName ?? Dns.GetHostName().ToLowerInvariant(),
-        Address = result.GetValue(_address) ?? (address is null || IPAddress.IsLoopback(IPAddress.Parse(address))
+        AddressV6 = AddressV6(result),
+        Address = Address(result) ?? (address is null || IPAddress.IsLoopback(IPAddress.Parse(address))
             ? throw new CommandException("cannot tell at which address the other machines reach this one; name it with --address")
             : address),
         IsControlPlane = isControlPlane,
@@ -92,8 +98,22 @@ internal sealed class MachineOptions
         if (result.GetValue(_console) is { } port and not 0 && port != spec.ConsolePort) RequireFree(port);
         var names = (result.GetValue(_names) ?? []).SelectMany(list => list.Split(',')).Select(name => name.ToLowerInvariant());
         return _components.Apply(result, spec with { ConsolePort = result.GetValue(_console) ?? spec.ConsolePort }, machine.KubeReserved)
-            .On(machine with { ResolvConf = resolvConf, TlsSans = [.. machine.TlsSans.Union(names)] });
+            .On(machine with
+            {
+                ResolvConf = resolvConf,
+                TlsSans = [.. machine.TlsSans.Union(names)],
+                AddressV6 = AddressV6(result) ?? machine.AddressV6
+                    ?? (spec.DualStack ? MachineNetwork.AddressV6Beside(machine.Address) : null),
+                ExternalAddresses = ListChange.Split(result.GetValue(_external)) switch
+                {
+                    [] => machine.ExternalAddresses,
+                    ["none"] => null,
+                    var addresses => string.Join(',', addresses),
+                },
+            });
     }
+
+    private string? AddressV6(ParseResult result) => result.GetValue(_address)?.Split(',', 2).ElementAtOrDefault(1);
 
     private string? RuntimeEndpoint(ParseResult result) => result.GetValue(_runtime) is { } text ? ExternalRuntime.EndpointOf(text) : null;
 

@@ -168,7 +168,9 @@ internal sealed class MachineRemoval(Member member, Progress progress, TimeProvi
 
     /// <returns>Null if there is none, or if another machine has taken the name since this one was removed.</returns>
     private async Task<Node?> FindOwnNodeAsync(KubeClient client, CancellationToken cancellationToken) =>
-        await FindNodeAsync(client, _own.Name, cancellationToken) is { } node && node.InternalIPs.All(a => a == _own.Address) ? node : null;
+        await FindNodeAsync(client, _own.Name, cancellationToken) is { } node && node.InternalIPs.Take(1).All(a => a == _own.Address)
+            ? node
+            : null;
 
     /// <returns>Null if it has been removed.</returns>
     private static async Task<Node?> FindNodeAsync(KubeClient client, string name, CancellationToken cancellationToken)

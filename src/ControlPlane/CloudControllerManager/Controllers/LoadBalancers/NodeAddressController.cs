@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.CloudControllerManager.Providers.Local;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -66,6 +67,8 @@ internal sealed class NodeAddressController : KeyedController
         var (service, ingress, problem) = addresses;
         if (!await _writer.WriteNodeAddressesAsync(addresses, Now, cancellationToken))
             await RemoveFinalizerAsync(service, cancellationToken);
+        else if (problem is null && MetalLbAnnotations.AddressesOf(service) is not null)
+            Events.Event(service, "Warning", "AnnotationIgnored", "loadBalancerIPs is ignored, because there is no --load-balancer-pool");
         else if (problem is null) Events.Event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");
         else if (ingress.Count > 0) Events.Event(service, "Warning", "PortUnavailable", problem);
         else Events.Event(service, "Warning", "SyncLoadBalancerFailed", $"Error syncing load balancer: {problem}");

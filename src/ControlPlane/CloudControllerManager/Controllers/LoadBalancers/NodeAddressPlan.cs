@@ -52,11 +52,18 @@ internal sealed class NodeAddressPlan(IReadOnlyCollection<Service> services, IRe
     private static IEnumerable<string> PortsOf(Service service) => (service.Spec?.Ports ?? []).Select(p => PortName(p.Port, p.Protocol));
 
     /// <param name="node">Null for any node.</param>
-    private static bool Holds(Service service, string port, Node? node = null) => (service.Status?.LoadBalancer?.Ingress ?? [])
-        .Any(i => node?.InternalIPs.Contains(i.Ip) != false && i.Ports?.Any(p => PortName(p.Port, p.Protocol) == port) == true);
+    private static bool Holds(Service service, string port, Node? node = null) => (service.Status?.LoadBalancer?.Ingress ?? []).Any(i =>
+        node?.InternalIPs.Concat(node.ExternalIPs).Contains(i.Ip) != false
+        && i.Ports?.Any(p => PortName(p.Port, p.Protocol) == port) == true);
 
-    private static IEnumerable<string> AddressesOf(Node node, ServiceSpec spec) => node.InternalIPs.Where(ip =>
-        spec.IpFamilies?.Contains(IpFamily.Of(ip)?.Name) != false && (spec.LoadBalancerIP is null or "" || spec.LoadBalancerIP == ip));
+    /// <summary>As in k3s, an external address takes the place of the internal one, unless the Service asks for that.</summary>
+    private static IEnumerable<string> AddressesOf(Node node, ServiceSpec spec)
+    {
+        var addresses = spec.LoadBalancerIP is { Length: > 0 } requested
+            ? node.InternalIPs.Union(node.ExternalIPs).Where(ip => ip == requested)
+            : node.PublishedIPs;
+        return addresses.Where(ip => spec.IpFamilies?.Contains(IpFamily.Of(ip)?.Name) != false);
+    }
 
     private NodeAddresses Decide(Service service)
     {
@@ -79,7 +86,7 @@ internal sealed class NodeAddressPlan(IReadOnlyCollection<Service> services, IRe
         var serving = free.FindAll(n => n.IsReady && (spec.ExternalTrafficPolicy != "Local" || hasReadyPod(service, n.Name)));
         List<PortStatus> ports = [.. (spec.Ports ?? []).Select(p => new PortStatus { Port = p.Port, Protocol = p.Protocol ?? "TCP" })];
         var ingress = (serving.Count > 0 ? serving : free).SelectMany(n => AddressesOf(n, spec))
-            .Select(ip => new LoadBalancerIngress { Ip = ip, IpMode = "VIP", Ports = ports });
+            .Distinct().Select(ip => new LoadBalancerIngress { Ip = ip, IpMode = "VIP", Ports = ports });
         return new(service, [.. ingress], problem is null ? null : $"{problem}. {Remedy}");
     }
 

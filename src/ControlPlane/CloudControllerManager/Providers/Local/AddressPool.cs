@@ -3,12 +3,12 @@ using System.Net;
 
 namespace MiniKube.ControlPlane.CloudControllerManager.Providers.Local;
 
-/// <summary>Gives each owner one address. Released addresses are given again as late as possible, because clients may still use them for
-/// the owner before. Not safe for concurrent use.</summary>
+/// <summary>Gives each owner one address, which others may share. Released addresses are given again as late as possible, because
+/// clients may still use them for the owner before. Not safe for concurrent use.</summary>
 public sealed class AddressPool
 {
     private readonly IReadOnlyList<IPNetwork> _networks;
-    private readonly Dictionary<string, string> _owners = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<string>> _owners = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _addresses = new(StringComparer.Ordinal);
     private readonly Queue<string> _free;
 
@@ -24,28 +24,38 @@ public sealed class AddressPool
     /// <summary>The owner's address. It keeps the one it has, unless it asks for another.</summary>
     /// <param name="requested">The address it must be, or empty.</param>
     /// <param name="shown">Addresses that other Services still have in their status, and so get the traffic for.</param>
+    /// <param name="mayShareWith">Takes another owner; null if the address cannot be shared.</param>
     /// <exception cref="CloudException">There is none for it.</exception>
-    public string Take(string owner, string requested = "", IReadOnlySet<string>? shown = null)
+    public string Take(string owner, string requested = "", IReadOnlySet<string>? shown = null, Predicate<string>? mayShareWith = null)
     {
         var has = _addresses.GetValueOrDefault(owner);
-        if (has is not null && (requested.Length == 0 || requested == has)) return has;
-        if (requested.Length > 0) Require(requested, shown);
-        else requested = _free.FirstOrDefault(a => shown?.Contains(a) != true)
-            ?? throw new CloudException($"all {Size} addresses of the pool {this} are in use");
+        if (has is not null && (requested.Length == 0 || requested == has) && CanJoin(has, owner, mayShareWith)) return has;
+        if (requested.Length > 0 && !IsOpen(requested)) throw Refusal(requested, shown);
+        if (requested.Length == 0)
+        {
+            requested = _owners.Keys.Concat(_free).FirstOrDefault(IsOpen)
+                ?? throw new CloudException($"all {Size} addresses of the pool {this} are in use");
+        }
+
         Release(owner);
         Give(requested, owner);
         return requested;
+
+        bool IsOpen(string address) => shown?.Contains(address) != true && CanJoin(address, owner, mayShareWith);
     }
 
-    /// <summary>Records which address an owner has. An address that is not in the pool, or that another owner has, is ignored.</summary>
-    public void Restore(string owner, string address)
+    /// <summary>Records which address an owner has. An address that is not in the pool, or that it cannot share, is ignored.</summary>
+    public void Restore(string owner, string address, Predicate<string>? mayShareWith = null)
     {
-        if (!_addresses.ContainsKey(owner) && IsFree(address)) Give(address, owner);
+        if (!_addresses.ContainsKey(owner) && CanJoin(address, owner, mayShareWith)) Give(address, owner);
     }
 
     public void Release(string owner)
     {
         if (!_addresses.Remove(owner, out var address)) return;
+        _owners[address].Remove(owner);
+        if (_owners[address].Count > 0) return;
+
         _owners.Remove(address);
         _free.Enqueue(address);
     }
@@ -57,20 +67,22 @@ public sealed class AddressPool
 
     public override string ToString() => string.Join(", ", _networks);
 
-    private void Require(string address, IReadOnlySet<string>? shown)
-    {
-        if (_owners.ContainsKey(address) || shown?.Contains(address) == true)
-            throw new CloudException($"the address {address} is in use by another Service");
-        if (!IsFree(address)) throw new CloudException($"the address {address} is not in the pool {this}");
-    }
+    private CloudException Refusal(string address, IReadOnlySet<string>? shown) =>
+        new(_owners.ContainsKey(address) || shown?.Contains(address) == true
+            ? $"the address {address} is in use by another Service. To share it, both need the same metallb.io/allow-shared-ip, "
+                + "different ports, and the same selector unless both have externalTrafficPolicy: Cluster"
+            : $"the address {address} is not in the pool {this}");
 
-    private bool IsFree(string address) => _free.Contains(address, StringComparer.Ordinal);
+    private bool CanJoin(string address, string owner, Predicate<string>? mayShareWith) => _owners.TryGetValue(address, out var owners)
+        ? owners.TrueForAll(other => other == owner || mayShareWith?.Invoke(other) == true)
+        : _free.Contains(address, StringComparer.Ordinal);
 
     private void Give(string address, string owner)
     {
         for (var i = _free.Count; i > 0; i--)
             if (_free.Dequeue() is var next && next != address) _free.Enqueue(next);
-        (_owners[address], _addresses[owner]) = (owner, address);
+        _owners[address] = [.. _owners.GetValueOrDefault(address) ?? [], owner];
+        _addresses[owner] = address;
     }
 
     private static IEnumerable<string> Addresses(IPNetwork network)

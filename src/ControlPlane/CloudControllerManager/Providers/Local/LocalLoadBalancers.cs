@@ -15,10 +15,14 @@ internal sealed class LocalLoadBalancers(AddressPool pool, ILister<Service> serv
         lock (_gate)
         {
             Restore();
-            var all = services.List();
-            pool.ReleaseAllExcept(all.Select(s => s.Uid)); // a Service can disappear without its finalizer
-            var shown = all.Where(s => s.Uid != wanted.Id).SelectMany(s => s.Status?.LoadBalancer?.Ingress ?? []);
-            var address = pool.Take(wanted.Id, wanted.RequestedAddress, shown.Select(i => i.Ip ?? "").ToHashSet(StringComparer.Ordinal));
+            var all = services.List().ToDictionary(s => s.Uid);
+            pool.ReleaseAllExcept(all.Keys); // a Service can disappear without its finalizer
+            var own = all.GetValueOrDefault(wanted.Id);
+            var mayShareWith = SharingOf(own, all);
+            var shown = all.Values.Where(s => s.Uid != wanted.Id && !mayShareWith(s.Uid))
+                .SelectMany(s => s.Status?.LoadBalancer?.Ingress ?? []).Select(i => i.Ip ?? "").ToHashSet(StringComparer.Ordinal);
+            var requested = own is null ? wanted.RequestedAddress : MetalLbAnnotations.RequestedAddressOf(own);
+            var address = pool.Take(wanted.Id, requested, shown, mayShareWith);
             return Task.FromResult<IReadOnlyList<LoadBalancerIngress>>([new LoadBalancerIngress { Ip = address, IpMode = "VIP" }]);
         }
     }
@@ -34,12 +38,21 @@ internal sealed class LocalLoadBalancers(AddressPool pool, ILister<Service> serv
         return Task.CompletedTask;
     }
 
+    /// <param name="all">By uid, which the result takes too.</param>
+    private static Predicate<string> SharingOf(Service? service, Dictionary<string, Service> all) =>
+        uid => service is not null && all.TryGetValue(uid, out var other) && MetalLbAnnotations.MayShare(service, other);
+
     /// <summary>Before the first change, so that no two Services get the same address.</summary>
     private void Restore()
     {
         if (_restored) return;
-        foreach (var service in services.List())
-            foreach (var ingress in service.Status?.LoadBalancer?.Ingress ?? []) pool.Restore(service.Uid, ingress.Ip ?? "");
+        var all = services.List().ToDictionary(s => s.Uid);
+        foreach (var service in all.Values)
+        {
+            foreach (var ingress in service.Status?.LoadBalancer?.Ingress ?? [])
+                pool.Restore(service.Uid, ingress.Ip ?? "", SharingOf(service, all));
+        }
+
         _restored = true;
     }
 }

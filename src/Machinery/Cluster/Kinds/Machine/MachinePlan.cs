@@ -28,6 +28,8 @@ internal sealed class MachinePlan(ClusterSpec spec, MachineSpec machine) : Local
 
     public override string NodeIp(int node) => machine.Address;
 
+    public override IReadOnlyList<string> NodeIps(int node) => machine.AddressV6 is { } v6 ? [machine.Address, v6] : [machine.Address];
+
     public override int NodeOf(ProcessSpec process) => 1;
 
     public override string ProcessName(string shortName) => $"{shortName}-{machine.Name}";

@@ -1,5 +1,6 @@
 using System.Net;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster.Joining;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Planning;
@@ -29,7 +30,28 @@ internal static class MachineSpecChecks
             .Any(r => ClusterRanges.Overlap(IPNetwork.Parse(r.Get(cluster)), IPNetwork.Parse(pool)))) is { } overlap)
             throw new ClusterException($"{AddressPools.Flag} {overlap} overlaps the network of pods or of Services");
         MachineApiAddress.Validate(spec, plan);
+        ValidateFurtherAddresses(spec, cluster.DualStack);
     }
+
+    private static void ValidateFurtherAddresses(MachineSpec spec, bool isDualStack)
+    {
+        if (isDualStack && spec.AddressV6 is null)
+            throw new ClusterException($"the cluster has dual stack, but the link of {spec.Address} has no IPv6 address; give it one, "
+                + $"or name that of another link with --address {spec.Address},IPV6");
+        if (spec.AddressV6 is { } second && !IsAddressOf(IpFamily.V6, second))
+            throw new ClusterException($"the second value of --address must be an IPv6 address of this machine, not \"{second}\"");
+
+        var external = spec.ExternalAddresses?.Split(',') ?? [];
+        if (Array.Find(external, text => !IpFamily.All.Any(family => IsAddressOf(family, text))) is { } wrong)
+            throw new ClusterException($"--node-external-ip must be an IP address at which clients reach this machine, not \"{wrong}\"");
+        if (external.DistinctBy(IpFamily.Of).Count() < external.Length)
+            throw new ClusterException("--node-external-ip takes at most one IPv4 and one IPv6 address");
+        if (!isDualStack && external.Append(spec.AddressV6).FirstOrDefault(text => IpFamily.Of(text) == IpFamily.V6) is { } unusable)
+            throw new ClusterException($"{unusable} is an IPv6 address, but the cluster was created without --dual-stack");
+    }
+
+    private static bool IsAddressOf(IpFamily family, string text) =>
+        family.Normalize(text) is not null && EndpointRules.Address(text) is null;
 
     private static bool IsCertificateName(string name) => IPAddress.TryParse(name, out var address)
         ? string.Equals(address.ToString(), name, StringComparison.Ordinal)
