@@ -105,8 +105,8 @@ case "${1:-}" in
   fuzz) run_tool Fuzzing Fuzzing.Tests/release/MiniKube.Fuzzing.Tests "${@:2}" ;;
   compare)
     [ "${2:-}" != all ] || exec "$here/tests/Twins/record-all" "${@:3}"
-    case "${2:-}" in scheduler | controllers | kubelet) build ;; esac
-    case "${2:-}" in scheduler | controllers | kubelet | release) run_tool Twins Twins.Tests/release/MiniKube.Twins.Tests "${@:2}" ;; esac
+    case "${2:-}" in scheduler | controllers | kubelet | dns | proxy) build ;; esac
+    case "${2:-}" in scheduler | controllers | kubelet | dns | proxy | release) run_tool Twins Twins.Tests/release/MiniKube.Twins.Tests "${@:2}" ;; esac
     run_tool Integration Integration.Tests/release/MiniKube.Integration.Tests "${@:2}"
     ;;
 esac

@@ -251,3 +251,29 @@
   kubernetes: The back-off of a crashing container grows from 10 to 300 seconds, and probes wait for their delays. A node refuses a pod or a resize that does not fit it.
   minikube: On a simulated node, the back-off grows from 1 to 60 seconds, and probes pass at once. The node accepts every resize, and every pod that is bound to it unless it lacks the GPUs.
   gains: Whoever tests an operator. A crash loop takes seconds, and a pod with `nodeName` needs no node with the labels and the capacity of production.
+
+- component: dns
+  name: alias-errors
+  kubernetes: If the target of an ExternalName does not exist, fails, or leads back to the alias, the response still has the code NOERROR.
+  minikube: The response has the code of the target, or SERVFAIL for a ring of aliases.
+  gains: Whoever uses an ExternalName. A failure of the outside server is retried instead of being cached, and tools show its cause.
+- component: dns
+  name: alias-for-all-types
+  kubernetes: The alias of an ExternalName is in the response only for some types, and not if its target in the cluster has no such record.
+  minikube: The alias is in the response for every type.
+  gains: Programs that look up SRV, TXT or MX records through an ExternalName. They can follow the alias.
+- component: dns
+  name: namespaces
+  kubernetes: The name of a namespace, and those of pod addresses in it, exist exactly while the namespace does.
+  minikube: The name of a namespace exists while it has a Service. The name of a pod address exists for any namespace.
+  gains: The operator. The server needs neither the permission nor the memory to watch namespaces.
+- component: dns
+  name: packet-size
+  kubernetes: A response over UDP can be as large as the client allows.
+  minikube: It has at most 1,232 bytes, and the client asks for more over TCP.
+  gains: Clients behind a tunnel or a firewall, which often drop the fragments of a larger packet.
+- component: dns
+  name: slow-name-servers
+  kubernetes: A response that takes more than two seconds is lost, and the client gets SERVFAIL.
+  minikube: It counts for ten seconds.
+  gains: Users of a slow link, or of a name server that is under load.

@@ -16,6 +16,8 @@ internal sealed class ApiProcesses : IAsyncDisposable
     [
         ("/api/v1", ["Pod", "Service", "ReplicationController", "PersistentVolumeClaim", "PersistentVolume", "Node", "Namespace", "Event"]),
         ("/apis/apps/v1", ["ReplicaSet", "StatefulSet"]),
+        ("/apis/discovery.k8s.io/v1", ["EndpointSlice"]),
+        ("/apis/networking.k8s.io/v1", ["NetworkPolicy"]),
         ("/apis/policy/v1", ["PodDisruptionBudget"]),
         ("/apis/storage.k8s.io/v1", ["StorageClass", "CSIDriver", "CSINode", "CSIStorageCapacity", "VolumeAttachment"]),
         ("/apis/resource.k8s.io/v1", ["DeviceClass", "ResourceSlice", "ResourceClaim"]),
