@@ -107,7 +107,7 @@ public sealed partial class GatewayPlanTests
     }
 
     [Theory]
-    [InlineData("addresses: [{type: Hostname, value: shop.test}]", "Accepted UnsupportedAddress", "IPAddress")]
+    [InlineData("addresses: [{type: Hostname, value: shop.test}]", "Accepted UnsupportedAddress", "type of address: Hostname")]
     [InlineData("infrastructure: {labels: {a: b}}", "Accepted InvalidParameters", "unsupported field: infrastructure")]
     public void An_unsupported_field_of_a_Gateway_is_named(string field, string condition, string message)
     {

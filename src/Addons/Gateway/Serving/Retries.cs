@@ -33,6 +33,7 @@ internal static class Retries
                 return;
             }
 
+            http.Response.Clear();
             body.Rewind();
         }
     }
