@@ -54,6 +54,8 @@ public sealed class CustomSettingsTests : INameServerClient, IDisposable
     [InlineData("rewrite name www.example.com site.shop.svc.cluster.local", "www.example.com", "ServFail")]
     [InlineData("forward . 192.0.2.7 {\n except corp\n}", "a.test", "192.0.2.7")]
     [InlineData("forward . 192.0.2.7 {\n except corp\n}", "a.corp", "192.0.2.1")]
+    [InlineData("forward . 192.0.2.7 {\n policy sequential\n health_check 5s\n max_fails 2\n}", "a.test", "192.0.2.7")]
+    [InlineData("log . {\n class error\n}\nloadbalance round_robin", Api, "10.96.0.1")]
     [InlineData("", "m1", "10.5.5.5")]
     [InlineData("", "m2", "192.0.2.1")]
     [InlineData("hosts {\n 10.1.1.1 m1\n fallthrough\n}", "m1", "10.1.1.1")]
@@ -87,14 +89,14 @@ public sealed class CustomSettingsTests : INameServerClient, IDisposable
 
     [Theory]
     [InlineData("a.override", "log\nautopath @kubernetes", "a.override, line 2: \"autopath @kubernetes\" is not supported")]
-    [InlineData("a.override", "rewrite type ANY HINFO", "is not supported")]
+    [InlineData("a.override", "rewrite class CH IN", "is not supported")]
     [InlineData("a.override", "rewrite name regex (a {1}", "Invalid pattern")]
     [InlineData("a.override", "rewrite name regex (a) {2}", "refers to a group")]
     [InlineData("a.override", "rewrite name a..b c", "not a valid name")]
     [InlineData("a.override", "hosts {\n 10.1.1 a\n}", "line 2: \"10.1.1\" is not an IP address")]
     [InlineData("a.override", "hosts {\n 10.1.1.1 a\n}", "needs \"fallthrough\"")]
     [InlineData("a.override", "hosts /etc/other", "cannot read /etc/other")]
-    [InlineData("a.override", "forward . tls://192.0.2.7", "not an IP address")]
+    [InlineData("a.override", "forward . https://192.0.2.7", "not an IP address")]
     [InlineData("a.override", "}", "unexpected")]
     [InlineData("a.server", "corp {\n log", "\"}\" is missing")]
     [InlineData("a.server", "corp:54 { log }", "is not supported")]
@@ -116,6 +118,19 @@ public sealed class CustomSettingsTests : INameServerClient, IDisposable
         Assert.Equal(("72", "120"), (Value("coredns_dns_request_size_bytes_sum"), Value("coredns_dns_response_size_bytes_sum")));
 
         string Value(string name) => lines.Single(line => line.StartsWith(name, StringComparison.Ordinal)).Split(' ')[^1];
+    }
+
+    [Theory]
+    [InlineData("cache 5 {\n success 100 20\n}", 1)]
+    [InlineData("cache 20 {\n success 100 5\n}", 2)]
+    [InlineData("cache 20 {\n disable success\n}", 2)]
+    public async Task The_block_of_a_cache_overrides_its_time(string text, int forwarded)
+    {
+        Use("a.override", text);
+        await AskAsync("a.test");
+        _time.Advance(TimeSpan.FromSeconds(10));
+        await AskAsync("a.test");
+        Assert.Equal(forwarded, _forwarded);
     }
 
     Task<byte[]> INameServerClient.AskAsync(IPEndPoint server, Query query, CancellationToken cancellationToken)

@@ -83,6 +83,6 @@ public sealed class CustomWatcherTests : IEventRecorder
     {
         var map = new ConfigMap { Metadata = new() { Name = "coredns-custom" }, Data = new Dictionary<string, string> { [key] = text } };
         await watcher.ApplyAsync(map, default);
-        return watcher.Settings.Main.Rewrite("a", RecordType.A)?.Name;
+        return watcher.Settings.Main.Rewrite("a", RecordType.A).Name;
     }
 }

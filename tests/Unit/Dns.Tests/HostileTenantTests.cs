@@ -33,7 +33,7 @@ public sealed class HostileTenantTests
         var records = SmallCluster.Of(service, slice);
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
-        Assert.Equal(100, records.Find("_p7._tcp.s.n.svc.cluster.local")!.Count(r => r.Type == RecordType.SRV));
+        Assert.Equal(100, records.Find("_p7._tcp.s.n.svc.cluster.local", RecordType.SRV)!.Count(r => r.Type == RecordType.SRV));
         var cluster = SmallCluster.Records.With("s.n", records);
         Assert.Equal(33, cluster.Find("_p1000._tcp.s.n.svc.cluster.local", RecordType.SRV, limit: 512)!.Records.Count);
         Assert.Null(records.Find("_p7._udp.s.n.svc.cluster.local") ?? records.Find("_sctp.s.n.svc.cluster.local"));

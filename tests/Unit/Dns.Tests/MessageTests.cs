@@ -41,14 +41,14 @@ public sealed class MessageTests
     }
 
     [Fact]
-    public void Answer_that_does_not_fit_is_truncated()
+    public void A_truncated_answer_keeps_the_records_that_fit()
     {
         var query = Query.TryRead(Packets.Query(Database, RecordType.A), out _)!;
         var many = new Answer(ResponseCode.NoError,
             [.. Enumerable.Range(0, 100).Select(i => DnsRecord.Address(Database, new System.Net.IPAddress([10, 0, 0, (byte)i])))]);
         var response = ResponseWriter.Write(query, many, 30, 512);
         Assert.True(ResponseReader.IsTruncated(response));
-        Assert.Empty(ResponseReader.Records(response, query.Question.Length)!);
+        Assert.Equal(29, ResponseReader.Records(response, query.Question.Length)!.Count);
         Assert.Equal(100, ResponseReader.Records(ResponseWriter.Write(query, many, 30, 65535), query.Question.Length)!.Count);
     }
 

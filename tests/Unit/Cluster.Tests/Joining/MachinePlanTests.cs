@@ -57,6 +57,34 @@ public sealed class MachinePlanTests
         Assert.Contains(flag, Assert.Throws<ClusterException>(spec.Plan.Validate).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true, null, null, "has no IPv6 address")]
+    [InlineData(true, "fe80::1", null, "second value of --address")]
+    [InlineData(false, "2001:db8::9", null, "without --dual-stack")]
+    [InlineData(false, null, "2001:db8::9", "without --dual-stack")]
+    [InlineData(false, null, "shop.test", "--node-external-ip must be")]
+    [InlineData(false, null, "198.51.100.1,198.51.100.2", "at most one")]
+    public void Bad_further_addresses_are_explained(bool isDualStack, string? addressV6, string? external, string error)
+    {
+        var spec = new ClusterSpec { DualStack = isDualStack }.On(Worker with { AddressV6 = addressV6, ExternalAddresses = external });
+
+        Assert.Contains(error, Assert.Throws<ClusterException>(spec.Plan.Validate).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_machine_joins_with_dual_stack_and_its_kubelet_gets_all_its_addresses()
+    {
+        var machine = Worker with { AddressV6 = "2001:db8::9", ExternalAddresses = "198.51.100.1" };
+        var settings = ClusterSettings.Parse(ClusterSettings.Of(new ClusterSpec { DualStack = true }.On(Worker), Paths).ToJson());
+        var joined = settings.ApplyTo(new ClusterSpec().On(machine));
+
+        var flags = TestKinds.Cluster(joined, Paths, TimeProvider.System).Processes.Single(p => p.Spec.Name == "kubelet-w").Spec.Arguments;
+
+        Assert.True(joined.DualStack);
+        Assert.Contains("--node-ip=192.0.2.9,2001:db8::9", flags);
+        Assert.Contains("--node-external-ip=198.51.100.1", flags);
+    }
+
     [Fact]
     public void A_machine_keeps_its_server_in_the_balancer_when_others_come_and_go()
     {

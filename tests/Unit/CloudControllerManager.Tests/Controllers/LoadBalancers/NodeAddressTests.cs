@@ -87,6 +87,19 @@ public sealed class NodeAddressTests
         }
     }
 
+    [Theory]
+    [InlineData(null, "198.51.100.1 " + Second)]
+    [InlineData(First, First)]
+    public void A_node_is_published_by_its_external_address_unless_the_Service_asks_for_another(string? requested, string addresses)
+    {
+        var (machine, service) = (Machine(1, ""), Balancer("web", 8081));
+        NodeAddress[] both = [.. machine.Status!.Addresses!, new() { Type = "ExternalIP", Address = "198.51.100.1" }];
+        Node[] nodes = [machine with { Status = machine.Status with { Addresses = both } }, Machine(2, "")];
+        Service[] services = [service with { Spec = service.Spec! with { LoadBalancerIP = requested } }];
+        var plan = new NodeAddressPlan(services, nodes, Array.Empty<string>().ToLookup(_ => ("", "")), (_, _) => true);
+        Assert.Equal(addresses.Split(' ').Order(), plan.Decide().Single().Ingress.Select(ingress => ingress.Ip).Order());
+    }
+
     private static string AddressesOf(NodeAddresses result) => string.Join(' ', result.Ingress.Select(i => i.Ip));
 
     private static Service Balancer(string name, params int[] ports) => new()
