@@ -273,6 +273,16 @@
   minikube: It has at most 1,232 bytes, and the client asks for more over TCP.
   gains: Clients behind a tunnel or a firewall, which often drop the fragments of a larger packet.
 - component: dns
+  name: empty-answers
+  kubernetes: Whether a name exists can depend on the type. For example, a reverse name has a PTR record, but gets NXDOMAIN for TXT.
+  minikube: NXDOMAIN means that the name has no record of any type.
+  gains: Users of a resolver that remembers NXDOMAIN for the whole name, as RFC 8020 allows.
+- component: dns
+  name: rewritten-targets
+  kubernetes: After a `rewrite`, the targets of SRV and MX records are rewritten too.
+  minikube: They keep their real names.
+  gains: Programs that connect to such a target. Its name matches its certificate, and resolves without the rule.
+- component: dns
   name: slow-name-servers
   kubernetes: A response that takes more than two seconds is lost, and the client gets SERVFAIL.
   minikube: It counts for ten seconds.

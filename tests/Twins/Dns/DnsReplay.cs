@@ -38,8 +38,22 @@ internal sealed record DnsComparison(string Lines, Question Question, Response O
         if (hasAlias && Original is { Code: "NoError", Records: "" } && Ours.Code == "NoError") return "alias-for-all-types";
         if (name is "kube-public.svc.cluster.local" or "10-244-1-2.none.pod.cluster.local") return "namespaces";
         if (Question.Size > 1232 && Ours is { IsTruncated: true, Records: not "" }) return "packet-size";
+        if ((Original.Records, Ours.Records) is ("", "") && IsDeniedByType() && Original.Code != "ServFail" && Ours.Code != "ServFail")
+            return "empty-answers";
+
+        var isRewritten = Lines.StartsWith("rewrite", StringComparison.Ordinal) && Question.Type is "SRV" or "MX";
+        if (isRewritten && Original.Records != "" && Ours.Records != "") return "rewritten-targets";
         return name == "slow.example" && (Original.Code, Ours.Code) is ("ServFail", "NoError") ? "slow-name-servers" : null;
     }
+
+    /// <summary>For these questions, CoreDNS chooses between NXDOMAIN and an empty answer by the type, and not by the name.</summary>
+    private bool IsDeniedByType() => Question switch
+    {
+        { Type: "SOA" } => Ours.Code == "NXDomain",
+        { Type: "TXT", Name: "cluster.local" or "svc.cluster.local" or DnsInputs.Zone } => true,
+        { Name: "dns-version.cluster.local" } or { Type: "PTR", Name: "nas" } => true,
+        _ => Question.Type != "PTR" && Question.Name.EndsWith(".in-addr.arpa", StringComparison.Ordinal) && Ours.Code == "NoError",
+    };
 }
 
 /// <summary>Asks our server the recorded questions, in this process. Only its way to the stand-in has sockets.</summary>
