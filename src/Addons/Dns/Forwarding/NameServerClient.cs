@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -17,12 +18,15 @@ public interface INameServerClient
     Task<byte[]> AskAsync(IPEndPoint server, Query query, CancellationToken cancellationToken);
 }
 
-/// <summary>
-/// Asks over UDP, and over TCP if the response does not fit. Each query has a socket of its own, and so a port that is hard to guess, like its ID.
-/// </summary>
+/// <summary>Asks over UDP, and over TCP if the response does not fit. As in CoreDNS, a socket whose query was answered is used again.
+/// It lasts only ten seconds, so its port stays hard to guess.</summary>
 public sealed class NameServerClient : INameServerClient
 {
+    private const int MaxIdleLinks = 64;
+    private const int LinkMilliseconds = 10_000;
+
     private readonly TcpNameServerClient _tcp = new();
+    private readonly ConcurrentDictionary<IPEndPoint, ConcurrentQueue<Link>> _idle = new();
 
     public async Task<byte[]> AskAsync(IPEndPoint server, Query query, CancellationToken cancellationToken)
     {
@@ -40,19 +44,37 @@ public sealed class NameServerClient : INameServerClient
         return message;
     }
 
-    private static async Task<byte[]> AskUdpAsync(IPEndPoint server, byte[] message, Query query, CancellationToken cancellationToken)
+    private async Task<byte[]> AskUdpAsync(IPEndPoint server, byte[] message, Query query, CancellationToken cancellationToken)
     {
-        using var socket = new Socket(server.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-        await socket.ConnectAsync(server, cancellationToken);
-        await socket.SendAsync(message, cancellationToken);
-        var buffer = new byte[4096];
-        while (true)
+        var idle = _idle.GetOrAdd(server, _ => []);
+        Link? link;
+        while (idle.TryDequeue(out link) && link.Expiry < Environment.TickCount64) link.Socket.Dispose();
+        link ??= new Link(new Socket(server.AddressFamily, SocketType.Dgram, ProtocolType.Udp));
+        var isReusable = false;
+        try
         {
-            var length = await socket.ReceiveAsync(buffer, cancellationToken);
-            if (IsAnswer(buffer.AsSpan(0, length), message, query)) return buffer[..length];
+            if (!link.Socket.Connected) await link.Socket.ConnectAsync(server, cancellationToken);
+            await link.Socket.SendAsync(message, cancellationToken);
+            int length;
+            do length = await link.Socket.ReceiveAsync(link.Buffer, cancellationToken);
+            while (!IsAnswer(link.Buffer.AsSpan(0, length), message, query));
+            isReusable = idle.Count < MaxIdleLinks;
+            return link.Buffer[..length];
+        }
+        finally
+        {
+            if (isReusable) idle.Enqueue(link);
+            else link.Socket.Dispose();
         }
     }
 
     internal static bool IsAnswer(ReadOnlySpan<byte> response, byte[] message, Query query) =>
         ResponseReader.IsAnswerTo(response, BinaryPrimitives.ReadUInt16BigEndian(message), query.Question.Span);
+
+    private sealed record Link(Socket Socket)
+    {
+        public byte[] Buffer { get; } = new byte[4096];
+
+        public long Expiry { get; } = Environment.TickCount64 + LinkMilliseconds;
+    }
 }
