@@ -70,8 +70,9 @@ internal static class DnsInputs
 
     private static Corefile With(string lines, params string[] names) => new(lines, [.. Cross(names)]);
 
+    /// <summary>CoreDNS knows its own NS record only when it runs as a pod.</summary>
     private static IEnumerable<Question> Cross(IEnumerable<string> names) =>
-        names.SelectMany(_ => DnsText.Types.Keys, (name, type) => new Question(name, type));
+        names.SelectMany(_ => DnsText.Types.Keys, (name, type) => new Question(name, type)).Except([new("cluster.local", "NS")]);
 
     private static IEnumerable<string> Names()
     {
