@@ -287,3 +287,9 @@
   kubernetes: A response that takes more than two seconds is lost, and the client gets SERVFAIL.
   minikube: It counts for ten seconds.
   gains: Users of a slow link, or of a name server that is under load.
+
+- component: proxy
+  name: flows-without-endpoints
+  kubernetes: When a Service loses its last serving endpoint, UDP flows to its node port still go to the former pod.
+  minikube: These flows are deleted, as those to the Service's other addresses are.
+  gains: The client. It is refused at once, and its packets do not reach a pod that has left the Service.

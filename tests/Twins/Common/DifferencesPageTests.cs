@@ -6,7 +6,7 @@ namespace MiniKube.Twins.Tests.Common;
 public sealed class DifferencesPageTests
 {
     private static readonly (string Component, string Heading)[] Sections =
-        [("scheduler", "Scheduler"), ("controllers", "Controllers"), ("kubelet", "Kubelet"), ("dns", "DNS")];
+        [("scheduler", "Scheduler"), ("controllers", "Controllers"), ("kubelet", "Kubelet"), ("dns", "DNS"), ("proxy", "Proxy")];
 
     [Fact]
     public void The_manual_shows_the_list()

@@ -4,7 +4,7 @@ using MiniKube.Machinery.Formats.Yaml;
 namespace MiniKube.Twins.Tests.Common;
 
 /// <summary>An entry in the list of the differences from Kubernetes that remain on purpose.</summary>
-/// <param name="Component"><c>scheduler</c>, <c>controllers</c>, <c>kubelet</c> or <c>dns</c>.</param>
+/// <param name="Component"><c>scheduler</c>, <c>controllers</c>, <c>kubelet</c>, <c>dns</c> or <c>proxy</c>.</param>
 /// <param name="Name">The name under which a twin counts the difference.</param>
 /// <param name="Kubernetes">What the original does.</param>
 /// <param name="MiniKube">What our component does.</param>

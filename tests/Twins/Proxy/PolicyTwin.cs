@@ -14,7 +14,7 @@ internal sealed class PolicyTwin(ApiProcesses api, LabObjects objects, NodeLab l
     private static readonly string[] Keys = ["k", "l"];
 
     private readonly Dictionary<string, LabPod> _pods = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, Dictionary<string, string>> _namespaces = new(StringComparer.Ordinal) { ["a"] = [], ["b"] = [] };
+    private readonly Dictionary<string, Dictionary<string, string>> _namespaces = new(StringComparer.Ordinal) { ["p"] = [], ["q"] = [] };
     private readonly Dictionary<string, JsonObject> _policies = new(StringComparer.Ordinal);
 
     /// <summary>Each route, and the same one as a policy sees it: behind a Service, it leads to a pod.</summary>
@@ -30,7 +30,7 @@ internal sealed class PolicyTwin(ApiProcesses api, LabObjects objects, NodeLab l
     {
         foreach (var name in _namespaces.Keys) await api.CreateAsync(Draw.Object("Namespace", name, null, new { }));
         foreach (var (index, address) in NodeLab.LocalPods.Concat(NodeLab.RemotePods).Index())
-            await CreatePodAsync(address, index % 2 == 0 ? "a" : "b", hasNamedPorts: index != 2);
+            await CreatePodAsync(address, index % 2 == 0 ? "p" : "q", hasNamedPorts: index != 2);
 
         string[] everyone = [.. _pods.Keys, NodeLab.Client, NodeLab.Node];
         var direct =

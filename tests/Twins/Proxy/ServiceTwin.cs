@@ -1,3 +1,4 @@
+using MiniKube.Twins.Tests.Common;
 using MiniKube.Twins.Tests.Scheduler.Inputs;
 
 namespace MiniKube.Twins.Tests.Proxy;
@@ -6,6 +7,7 @@ namespace MiniKube.Twins.Tests.Proxy;
 /// same endpoints with the same sender, and open ones must have the same fate.</summary>
 internal sealed class ServiceTwin(LabObjects objects, NodeLab ours, NodeLab original, Draw draw)
 {
+    private const string NewConnections = "new connections";
     private const int Services = 30, FirstProbes = 3, FurtherProbes = 40;
 
     /// <summary>Our proxy deletes UDP flows beside its writes.</summary>
@@ -15,6 +17,9 @@ internal sealed class ServiceTwin(LabObjects objects, NodeLab ours, NodeLab orig
 
     private readonly Dictionary<Route, (string Service, string Spec)> _routes = [];
     private readonly Dictionary<string, string> _endpoints = new(StringComparer.Ordinal);
+
+    /// <summary>The Services without an endpoint that serves.</summary>
+    private readonly HashSet<string> _unserved = new(StringComparer.Ordinal);
 
     public int Compared { get; private set; }
 
@@ -47,7 +52,10 @@ internal sealed class ServiceTwin(LabObjects objects, NodeLab ours, NodeLab orig
         foreach (var service in _routes.Values.Select(route => route.Service).Distinct().Where(_ => draw.Chance(share)))
         {
             var endpoints = Endpoints();
-            _endpoints[service] = Draw.Json(new { endpoints }).ToJsonString();
+            var slice = Draw.Json(new { endpoints });
+            _endpoints[service] = slice.ToJsonString();
+            if (slice["endpoints"]!.AsArray().All(endpoint => (bool?)endpoint!["conditions"]!["serving"] == false)) _unserved.Add(service);
+            else _unserved.Remove(service);
             await objects.SetEndpointsAsync(service, endpoints);
         }
 
@@ -75,7 +83,7 @@ internal sealed class ServiceTwin(LabObjects objects, NodeLab ours, NodeLab orig
         foreach (var route in _routes.Keys)
         {
             var results = unclear.Contains(route) ? second : first;
-            Compare(route, "new connections", Shown(route, results[0]), Shown(route, results[1]));
+            Compare(route, NewConnections, Shown(route, results[0]), Shown(route, results[1]));
         }
     }
 
@@ -90,6 +98,15 @@ internal sealed class ServiceTwin(LabObjects objects, NodeLab ours, NodeLab orig
         Compared++;
         var (service, spec) = _routes[route];
         if (own == theirs) return;
+
+        // The other node and its pods share one namespace, so their answers to each other do not return through the proxy.
+        var mayBypass = route.Source == NodeLab.RemotePods[^1] && _endpoints[service].Contains("\"n2\"", StringComparison.Ordinal);
+        var isDrawn = what != NewConnections || spec.Contains("ClientIP", StringComparison.Ordinal);
+        if (mayBypass && isDrawn && (own + theirs).Contains("silent", StringComparison.Ordinal)) return;
+
+        var isEnded = route.IsUdp && theirs == "kept" && _unserved.Contains(service);
+        if (isEnded && KnownDifference.IsListed("proxy", "flows-without-endpoints")) return;
+
 
         Differences.Add($"{route}, {what}\n  kube-proxy: {theirs}\n  MiniKube:   {own}\n  {spec}\n  {_endpoints[service]}");
     }

@@ -56,6 +56,7 @@ public sealed class CustomSettingsTests : INameServerClient, IDisposable
     [InlineData("forward . 192.0.2.7 {\n except corp\n}", "a.corp", "192.0.2.1")]
     [InlineData("forward . 192.0.2.7 {\n policy sequential\n health_check 5s\n max_fails 2\n}", "a.test", "192.0.2.7")]
     [InlineData("log . {\n class error\n}\nloadbalance round_robin", Api, "10.96.0.1")]
+    [InlineData("cache 30 {\n disable success cluster.local\n}\nrewrite type ANY HINFO", Api, "10.96.0.1")]
     [InlineData("", "m1", "10.5.5.5")]
     [InlineData("", "m2", "192.0.2.1")]
     [InlineData("hosts {\n 10.1.1.1 m1\n fallthrough\n}", "m1", "10.1.1.1")]

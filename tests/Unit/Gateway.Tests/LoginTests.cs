@@ -40,6 +40,22 @@ public sealed class LoginTests(Backends backends) : GatewayWorld(backends)
         Assert.Equal(["ann at http://shop.test/cart", "", "", "session=renewed"], headers.Select(name => HeaderOf(response, name)));
     }
 
+    [Theory]
+    [InlineData("auth-url: 'http://127.0.0.1:1/'; auth-response-headers: 'X-User X-Email'")]
+    [InlineData("auth-url: ''; auth-signin: 'https://login.test/'")]
+    public async Task A_login_that_is_only_half_understood_closes_its_Ingress(string annotations)
+    {
+        await StartAsync(Nginx(annotations, Shop));
+        Assert.Equal("403", await AskAsync("http://shop.test/"));
+    }
+
+    [Fact]
+    public async Task A_variable_cannot_lead_to_another_page_of_the_login_service()
+    {
+        await StartAsync(Nginx($"auth-url: 'http://127.0.0.1:{Backends.Ports["c"]}/login/$arg_token'", Shop));
+        Assert.Equal("500", await AskAsync("http://shop.test/?token=../health"));
+    }
+
     [Fact]
     public async Task A_login_service_that_is_down_lets_nothing_pass()
     {

@@ -32,8 +32,10 @@ public sealed class RouteFilterTests(Backends backends) : GatewayWorld(backends)
     public async Task A_mirror_gets_a_copy_with_the_body_and_its_answer_is_dropped()
     {
         await StartRouteAsync("filters: [{type: RequestMirror, requestMirror: {backendRef: {name: b, port: 80}}}]");
+        Assert.Equal("a /copy", await AskAsync("http://shop.test/copy CDN-Loop=mk-mirror"));
         Assert.Equal("a /mirrored body", await AskAsync("POST http://shop.test/mirrored", "body"));
         await EventuallyAsync(true, () => Task.FromResult(Backends.Answers.Contains("b /mirrored body")));
+        Assert.DoesNotContain("b /copy", Backends.Answers);
     }
 
     [Theory]

@@ -39,6 +39,32 @@ public sealed class RouteKindTests(Backends backends) : GatewayWorld(backends)
     }
 
     [Fact]
+    public async Task A_TLS_listener_leaves_names_without_a_route_to_the_Ingresses()
+    {
+        await DefineGatewayApiAsync();
+        await StartAsync(GatewayWith("{name: through, port: 443, protocol: TLS, tls: {mode: Passthrough}}"),
+            RouteOf("TLSRoute", "tls", "hostnames: [db.test]"), Ingress("web", Rule("", "Prefix / a")));
+        await AssertAnswersAsync("https://db.test/ => tls /\nhttps://shop.test/ => a /");
+    }
+
+    [Fact]
+    public async Task A_TCPRoute_to_an_ExternalName_is_refused()
+    {
+        await DefineGatewayApiAsync();
+        await StartAsync(GatewayWith("{name: tcp, port: 5432, protocol: TCP}"), RouteOf("TCPRoute", "far"),
+            Object("Service", "far", "type: ExternalName\nexternalName: localhost"));
+        await EventAsync("a TCPRoute cannot lead to an ExternalName");
+    }
+
+    [Fact]
+    public async Task A_Gateway_that_does_not_get_its_address_is_not_served_on_others()
+    {
+        await DefineGatewayApiAsync();
+        await StartAsync(GatewayWith(Http) + "\n  addresses: [value: 192.0.2.7]", RouteOf("HTTPRoute", "a"));
+        Assert.Equal("404", await AskAsync("http://shop.test/"));
+    }
+
+    [Fact]
     public async Task A_TCPRoute_passes_bytes_on_unchanged()
     {
         await DefineGatewayApiAsync();

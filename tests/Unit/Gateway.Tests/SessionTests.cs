@@ -79,6 +79,16 @@ public sealed class SessionTests(Backends backends) : GatewayWorld(backends)
     }
 
     [Fact]
+    public async Task A_canary_takes_nothing_without_pods_or_from_the_default_backend_of_another_host()
+    {
+        const string Whole = "canary: 'true'; canary-weight: '100'";
+        await StartAsync(Main, Service("none", []), Nginx(Whole, Ingress("empty", Rule("shop.test", "Prefix / none"))),
+            Object("Ingress", "other", $"defaultBackend: {Backend("c")}\nrules: [host: other.test]"),
+            Nginx(Whole, Object("Ingress", "canary", $"defaultBackend: {Backend("b")}\nrules: [host: shop.test]")));
+        await AssertAnswersAsync("http://shop.test/ => a /\nhttp://other.test/ => c /");
+    }
+
+    [Fact]
     public async Task A_canary_is_guarded_like_its_main_Ingress()
     {
         await StartAsync(Nginx("whitelist-source-range: 192.0.2.0/24", Main), Nginx("canary: 'true'; canary-weight: '100'", Canary));

@@ -21,6 +21,7 @@ internal static class CacheDirective
             ["success" or "denial", _] or ["prefetch", _, ..] => rule,
             ["success", _, var seconds] => rule with { MaxAge = SpanOf(option, seconds) },
             ["denial", _, var seconds] => rule with { MaxAgeOfDenials = SpanOf(option, seconds) },
+            ["disable", "success" or "denial", "cluster.local"] => rule, // kubeadm's default; the cluster's own names are never cached
             ["disable", "success"] => rule with { MaxAge = TimeSpan.Zero },
             ["disable", "denial"] => rule with { MaxAgeOfDenials = TimeSpan.Zero },
             ["serve_stale"] => rule with { StaleFor = TimeSpan.FromHours(1) },

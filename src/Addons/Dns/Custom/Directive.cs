@@ -56,9 +56,11 @@ internal sealed partial record Directive(string Place, List<string> Words, List<
             ? address
             : throw Error($"\"{text}\" is not an IP address");
 
-    public RecordType TypeOf(string text) => Enum.GetNames<RecordType>().Contains(text, StringComparer.OrdinalIgnoreCase)
-        ? Enum.Parse<RecordType>(text, ignoreCase: true)
-        : throw Error($"the type {text} is not supported");
+    public RecordType TypeOf(string text) =>
+        text.All(char.IsAsciiLetter) && Enum.TryParse<RecordType>(text, true, out var type)
+        && type is not (RecordType.None or RecordType.OPT)
+            ? type
+            : throw Error($"the type {text} is not supported");
 
     public uint SecondsOf(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
         ? (uint)seconds

@@ -1,6 +1,6 @@
 namespace MiniKube.Addons.Dns.Wire;
 
-/// <summary>The record types that this server creates or reads. Others are forwarded as they are.</summary>
+/// <summary>The record types that this server creates or reads, or that a Corefile can name. Others are forwarded as they are.</summary>
 public enum RecordType : ushort
 {
     None = 0,
@@ -9,10 +9,13 @@ public enum RecordType : ushort
     CNAME = 5,
     SOA = 6,
     PTR = 12,
+    HINFO = 13,
+    MX = 15,
     TXT = 16,
     AAAA = 28,
     SRV = 33,
     OPT = 41,
+    HTTPS = 65,
     ANY = 255,
 }
 

@@ -30,13 +30,23 @@ internal sealed class CanaryPaths
             foreach (var path in rule.Http?.Paths ?? []) Add((rule.Host ?? "", path.Path ?? ""), new(ingress, rules, path.Backend));
         }
 
-        if (ingress.Spec?.DefaultBackend is { } backend) Add(("", null), new(ingress, rules, backend));
+        if (ingress.Spec?.DefaultBackend is { } backend) Add(DefaultKeyOf(ingress), new(ingress, rules, backend));
     }
 
-    /// <param name="path">Null for a default backend, whose host is empty.</param>
-    public CanaryPath? Take(string host, string? path)
+    public CanaryPath? Take(string host, string path) => Take((host, path));
+
+    public CanaryPath? TakeDefaultOf(Ingress main) => Take(DefaultKeyOf(main));
+
+    /// <summary>A default backend belongs to its namespace and its hosts, so that a canary takes no requests from other teams.</summary>
+    private static (string Host, string? Path) DefaultKeyOf(Ingress ingress)
     {
-        if (_oldest.TryGetValue((host, path), out var canary)) _taken.Add(canary);
+        var hosts = (ingress.Spec?.Rules ?? []).Select(rule => rule.Host).Distinct().Order(StringComparer.Ordinal);
+        return ($"{ingress.Namespace} {string.Join(' ', hosts)}", null);
+    }
+
+    private CanaryPath? Take((string Host, string? Path) key)
+    {
+        if (_oldest.TryGetValue(key, out var canary)) _taken.Add(canary);
         return canary;
     }
 

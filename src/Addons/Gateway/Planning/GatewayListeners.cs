@@ -39,6 +39,11 @@ internal sealed class GatewayListeners
 
     private IEnumerable<ListenerPlan> AllListeners => Listeners.Concat(Sets.SelectMany(set => set.Listeners));
 
+    /// <summary>An address that the Gateway asks for, and does not have for itself. It is then served on no other address either.
+    /// </summary>
+    private string? UnusableAddress =>
+        GatewayServices.RequestedAddressesOf(Gateway).Except(_exposure.IsShared ? [] : _exposure.Addresses).FirstOrDefault();
+
     public static Problem? ProblemOf(GatewayClass gatewayClass) => Problem.OfUnknown("InvalidParameters", gatewayClass.Spec);
 
     /// <summary>Names the invalid listeners; null if there are none.</summary>
@@ -50,7 +55,7 @@ internal sealed class GatewayListeners
 
     public void AddTo(GatewayPlan plan)
     {
-        foreach (var listener in AllListeners.Where(l => _refusal is null && l.Problem is null))
+        foreach (var listener in AllListeners.Where(l => _refusal is null && UnusableAddress is null && l.Problem is null))
         {
             if (_exposure.TargetOf(listener.Listener.Port) is not { } target) continue;
 
@@ -96,7 +101,7 @@ internal sealed class GatewayListeners
             conditions.Add("InsecureFrontendValidationMode", true, new("ConfigurationChanged", "clients need no valid certificate"));
         return (Gateway.Status ?? new()) with
         {
-            Addresses = [.. _exposure.Addresses.Take(isAccepted ? MaxAddresses : 0)
+            Addresses = [.. _exposure.Addresses.Take(isAccepted && UnusableAddress is null ? MaxAddresses : 0)
                 .Select(a => new GatewayAddress { Type = IPAddress.TryParse(a, out _) ? "IPAddress" : "Hostname", Value = a })],
             Conditions = conditions.ToList(),
             Listeners = [.. Listeners.Select(l => l.Status(_refusal, Gateway.Status?.Listeners))],
@@ -110,8 +115,8 @@ internal sealed class GatewayListeners
     public Problem? WhyUnreachable(IEnumerable<ListenerPlan> listeners)
     {
         var service = $"Service {GatewayDemand.AddonNamespace}/{_exposure.Service}";
-        if (GatewayServices.RequestedAddressesOf(Gateway).Except(_exposure.Addresses).FirstOrDefault() is { } missing)
-            return new("AddressNotUsable", $"{service} does not have the address {missing}. A Gateway can choose one address of the pool");
+        if (UnusableAddress is { } missing)
+            return new("AddressNotUsable", $"the Gateway has not got the address {missing}. It can choose one free address of the pool");
         if (_exposure.Addresses.Count == 0) return _exposure.Conflict ?? new("AddressNotAssigned", $"{service} has no address yet");
         return listeners.FirstOrDefault(l => l.Problem is null && _exposure.TargetOf(l.Listener.Port) is null) is { } waiting
             ? new("Pending", $"{service} does not have port {waiting.Listener.Port} yet")

@@ -76,7 +76,7 @@ internal sealed class IngressPlanner(ClusterState state, GatewayPlan plan, Ingre
             if (own.RootRedirect is { } redirect) AddRule(host, redirect, settings);
         }
 
-        if (ingress.Spec?.DefaultBackend is { } backend) AddDefault(ingress, own.To(backend, _canaries.Take("", null)));
+        if (ingress.Spec?.DefaultBackend is { } backend) AddDefault(ingress, own.To(backend, _canaries.TakeDefaultOf(ingress)));
         else if (own.IsRestricted) RefuseHostsWithoutPaths(ingress);
         foreach (var problem in own.Problems.Distinct()) plan.Warnings.Add((ingress, problem));
         if (state.Demand.IngressClasses.FirstOrDefault(c => c.Name == GatewayDemand.ClassOf(ingress)) is { Spec.Parameters: not null } of)

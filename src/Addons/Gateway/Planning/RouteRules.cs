@@ -169,8 +169,13 @@ internal sealed class RouteRules
 
         var (backend, problem) = _state.FindBackend(ns, reference.Name, reference.Port, null, _route.Kind == "UDPRoute" ? "UDP" : "TCP");
 
+        // The name could lead back to the gateway, and only HTTP has a header that shows such a loop.
+        var isHttp = _route.Kind is "HTTPRoute" or "GRPCRoute";
+        if (!isHttp && backend?.ExternalAddress is not null)
+            return (null, new("InvalidKind", $"Service {backend.Service}: a {_route.Kind} cannot lead to an ExternalName"));
+
         // Requests could otherwise be sent unencrypted to a server that expects an encrypted protocol.
-        return backend?.UnknownProtocol is { } protocol && _route.Kind is "HTTPRoute" or "GRPCRoute"
+        return isHttp && backend?.UnknownProtocol is { } protocol
             ? (null, new("UnsupportedProtocol", $"Service {backend.Service}: unsupported appProtocol: {protocol}"))
             : (backend, problem);
     }

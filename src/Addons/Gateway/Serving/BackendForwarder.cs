@@ -31,6 +31,8 @@ internal sealed class BackendForwarder(EndpointTable endpoints, BackendClients c
     public static bool NeedsHttp2(Backend backend, HttpRequest request) =>
         backend.IsHttp2 || (HttpProtocol.IsHttp2(request.Protocol) && request.ContentType?.Split('+', ';')[0] == "application/grpc");
 
+    public bool HasEndpoints(Backend? backend) => backend is not null && endpoints.Of(backend).Length > 0;
+
     /// <summary>The endpoint of the backend that the request's cookie names; null if there is none.</summary>
     public string? PinnedEndpoint(HttpContext http, Backend? backend) =>
         backend?.Sticky is { } cookie ? StickySessions.Find(http, cookie, endpoints.Of(backend)) : null;

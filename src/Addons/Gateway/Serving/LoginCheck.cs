@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Primitives;
@@ -7,7 +8,7 @@ using MiniKube.Machinery.Api.Rules;
 namespace MiniKube.Addons.Gateway.Serving;
 
 /// <summary>Asks the service of <c>auth-url</c> whether a request may pass, as ingress-nginx does.</summary>
-internal sealed class LoginCheck(BackendClients clients, ILogger log)
+internal sealed partial class LoginCheck(BackendClients clients, ILogger log)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private static readonly NginxTemplate OriginalUrl = new("$scheme://$http_host$request_uri");
@@ -53,6 +54,10 @@ internal sealed class LoginCheck(BackendClients clients, ILogger log)
         return false;
     }
 
+    /// <summary>With a dot segment in a variable, a client could have another page of the service asked, such as a health check.</summary>
+    [GeneratedRegex(@"^[^?]*(\\|/(\.|%2e){2}([/?#]|$))", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex LeavesItsPath();
+
     private static Task AppendAsync(IHeaderDictionary headers, StringValues cookies)
     {
         headers.Append("Set-Cookie", cookies);
@@ -66,7 +71,8 @@ internal sealed class LoginCheck(BackendClients clients, ILogger log)
     private async Task<HttpResponseMessage?> AskAsync(Exchange exchange, NginxTemplate url, LoginSettings login)
     {
         var http = exchange.Http;
-        var isValid = Uri.TryCreate(RequestVariables.Fill(url, exchange), UriKind.Absolute, out var address);
+        var filled = RequestVariables.Fill(url, exchange);
+        var isValid = Uri.TryCreate(filled, UriKind.Absolute, out var address) && !LeavesItsPath().IsMatch(filled);
         using var request = RequestCopy.Of(http.Request, HttpMethod.Parse(login.Method), address, body: null);
         request.Headers.Host = null;
         Set("X-Original-URL", RequestVariables.Fill(OriginalUrl, exchange));

@@ -11,6 +11,9 @@ internal sealed class MirrorSender(EndpointTable endpoints, BackendClients clien
     private const int MaxPendingBytes = 64 * 1024 * 1024;
 
     private const int MinBytes = 64 * 1024;
+
+    /// <summary>A copy that comes back to the gateway is not copied again.</summary>
+    private const string Mark = "mk-mirror";
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private int _pendingBytes;
@@ -18,12 +21,15 @@ internal sealed class MirrorSender(EndpointTable endpoints, BackendClients clien
     /// <param name="target">The path and query, escaped.</param>
     public void Send(IEnumerable<Mirror> mirrors, HttpRequest request, string target, ReadOnlyMemory<byte> body)
     {
+        if (request.Headers.GetCommaSeparatedValues(PassCount.Header).Contains(Mark)) return;
+
         foreach (var (backend, _) in mirrors.Where(mirror => Random.Shared.NextDouble() < mirror.Share))
         {
             if (endpoints.Of(backend) is not [_, ..] candidates) continue;
 
             var url = MessageCopier.UrlOf(backend.Scheme + candidates[Random.Shared.Next(candidates.Length)] + target);
             var copy = RequestCopy.Of(request, HttpMethod.Parse(request.Method), url, body.IsEmpty ? null : new ReadOnlyMemoryContent(body));
+            copy.Headers.TryAddWithoutValidation(PassCount.Header, Mark);
             if (BackendForwarder.NeedsHttp2(backend, request))
                 (copy.Version, copy.VersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
             _ = SendAsync(copy, backend, Math.Max(MinBytes, body.Length));

@@ -78,6 +78,8 @@ internal sealed class RequestHandler(BackendForwarder forwarder, LoginCheck logi
         exchange.Source = route.Source;
         if (route.Canary is not { } canary || forwarder.PinnedEndpoint(exchange.Http, target.Backend) is not null) return target;
 
+        if (!forwarder.HasEndpoints(canary.Target.Backend)) return target;
+
         var isPinned = forwarder.PinnedEndpoint(exchange.Http, canary.Target.Backend) is not null;
         if (!isPinned && !canary.Takes(exchange.Http.Request, Random.Shared)) return target;
 

@@ -30,10 +30,11 @@ internal sealed class StreamForwarder(EndpointTable endpoints, ILogger log)
         {
             var name = port.IsTls ? await PeekServerNameAsync(connection.Transport.Input) : "";
             var listener = port.ListenerFor(name);
-            if (port.ServesHttp && (listener is null or { Mode: ListenerMode.Http } || port.IsForIngress(name))) return false;
+            var route = listener is { Mode: not ListenerMode.Http } ? listener.RouteFor(name) : null;
+            if (port.ServesHttp && (route is null || port.IsForIngress(name))) return false;
 
-            if (listener?.RouteFor(name)?.Choose(Random.Shared).Backend is { } backend)
-                await ServeAsync(connection, backend, listener.Mode == ListenerMode.Terminate ? port.CertificateFor(name) : null);
+            if (route?.Choose(Random.Shared).Backend is { } backend)
+                await ServeAsync(connection, backend, listener!.Mode == ListenerMode.Terminate ? port.CertificateFor(name) : null);
             else connection.Abort();
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or AuthenticationException)

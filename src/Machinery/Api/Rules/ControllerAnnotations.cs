@@ -125,7 +125,7 @@ internal static partial class ControllerAnnotations
         | enable-(access-log|rewrite-log|opentelemetry|opentracing|influxdb) | (opentelemetry|opentracing|influxdb|router-observability)-.*
         | custom-http-errors | default-backend | disable-proxy-intercept-errors | preserve-trailing-slash | use-port-in-redirects
             | relative-redirects | (ssl|https|permanent|temporal)-redirect(-status)?-code
-        | canary-.+ | auth-(realm | method | response-headers | cache-.* | tls-(verify-depth|error-page)) | proxy-ssl-verify-depth
+        | canary-.+ | auth-(realm | method | cache-.* | tls-(verify-depth|error-page)) | proxy-ssl-verify-depth
         | ingress-(provider|global-static-ip-name) | backends | url-map | static-ip | (https-)?(forwarding-rule|target-proxy) | tags
             | load-balancer-(name|attributes) | group-name )$
         """, Options)]

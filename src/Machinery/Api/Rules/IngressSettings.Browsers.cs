@@ -39,6 +39,9 @@ public sealed partial class IngressSettings
     /// <summary>The sign-in page gets the URL of the request as a parameter, unless the annotation has that parameter itself.</summary>
     private NginxTemplate? ReadSignIn()
     {
+        // Without a login, the annotation stays unread, and its Ingress is refused.
+        if (ValueOf(Nginx + "auth-url") is null) return null;
+
         var parameter = Token(Nginx + "auth-signin-redirect-param") ?? "rd";
         var page = Template(Nginx + "auth-signin");
         if (page is null) return null;

@@ -30,6 +30,7 @@ public static class StaleAddresses
         }
 
         bool IsOurs(string? text) => IPAddress.TryParse(text, out var address)
-            && (pool.Any(network => IPNetwork.Parse(network).Contains(address)) || nodes.Any(n => n.InternalIPs.Contains(text)));
+            && (pool.Any(network => IPNetwork.Parse(network).Contains(address))
+                || nodes.Any(n => n.InternalIPs.Concat(n.ExternalIPs).Contains(text)));
     }
 }

@@ -26,6 +26,14 @@ public static partial class MachineNetwork
         return link.GetIPv4Properties().Mtu - TunnelOverhead;
     }
 
+    /// <summary>The machine keeps its IPv6 address for as long as it has it. A provider may change the prefix.</summary>
+    public static string? CurrentAddressV6(MachineSpec machine)
+    {
+        var own = NetworkLinks.All().SelectMany(link => link.GetIPProperties().UnicastAddresses);
+        var isKept = IPAddress.TryParse(machine.AddressV6, out var saved) && own.Any(each => each.Address.Equals(saved));
+        return isKept ? machine.AddressV6 : AddressV6Beside(machine.Address) ?? machine.AddressV6;
+    }
+
     /// <summary>The IPv6 address of the link that has this IPv4 address; null if there is none. Temporary addresses are left out.</summary>
     public static string? AddressV6Beside(string address)
     {

@@ -102,8 +102,7 @@ internal sealed class MachineOptions
             {
                 ResolvConf = resolvConf,
                 TlsSans = [.. machine.TlsSans.Union(names)],
-                AddressV6 = AddressV6(result) ?? machine.AddressV6
-                    ?? (spec.DualStack ? MachineNetwork.AddressV6Beside(machine.Address) : null),
+                AddressV6 = AddressV6(result) ?? (spec.DualStack ? MachineNetwork.CurrentAddressV6(machine) : machine.AddressV6),
                 ExternalAddresses = ListChange.Split(result.GetValue(_external)) switch
                 {
                     [] => machine.ExternalAddresses,

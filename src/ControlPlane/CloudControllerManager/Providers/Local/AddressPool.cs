@@ -73,8 +73,9 @@ public sealed class AddressPool
                 + "different ports, and the same selector unless both have externalTrafficPolicy: Cluster"
             : $"the address {address} is not in the pool {this}");
 
+    /// <summary>An owner has to fit only with the earlier ones, so a later one never drives it away.</summary>
     private bool CanJoin(string address, string owner, Predicate<string>? mayShareWith) => _owners.TryGetValue(address, out var owners)
-        ? owners.TrueForAll(other => other == owner || mayShareWith?.Invoke(other) == true)
+        ? owners.TakeWhile(other => other != owner).All(other => mayShareWith?.Invoke(other) == true)
         : _free.Contains(address, StringComparer.Ordinal);
 
     private void Give(string address, string owner)

@@ -88,11 +88,15 @@ public sealed partial class GatewayAddonController : KeyedController
             // A Service of the other type is deleted, and then created again. Otherwise it keeps what users have added to it.
             if (current is not null && current.Spec?.Type != service?.Spec!.Type) service = null;
             return WriteAsync(current, service, (known, wanted) => GatewayAddonPlan.UpdatedMetadata(known, wanted) is { } metadata
-                ? known with { Metadata = metadata, Spec = Updated(known.Spec!, wanted.Spec!) } : null, cancellationToken);
+                ? known with { Metadata = metadata, Spec = Updated(known, wanted.Spec!) } : null, cancellationToken);
         });
 
-        static ServiceSpec Updated(ServiceSpec known, ServiceSpec wanted) =>
-            known with { Ports = wanted.Ports, LoadBalancerIP = wanted.LoadBalancerIP ?? known.LoadBalancerIP };
+        // An earlier request for an address stays only if it has been granted.
+        static ServiceSpec Updated(Service known, ServiceSpec wanted)
+        {
+            var granted = known.Status?.LoadBalancer?.Ingress?.FirstOrDefault(ingress => ingress.Ip == known.Spec!.LoadBalancerIP)?.Ip;
+            return known.Spec! with { Ports = wanted.Ports, LoadBalancerIP = wanted.LoadBalancerIP ?? granted };
+        }
     }
 
     private async Task WriteSetAsync(PodTemplate? template, GatewayDemand demand, CancellationToken cancellationToken)

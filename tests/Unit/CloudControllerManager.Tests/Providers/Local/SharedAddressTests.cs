@@ -19,10 +19,11 @@ public sealed class SharedAddressTests
         Assert.Equal(shares, MetalLbAnnotations.MayShare(Balancer(Key, "dns"), Balancer(key, value, protocol, policy)));
 
     [Fact]
-    public void A_shared_address_is_free_only_after_its_last_owner()
+    public void The_first_owner_keeps_a_shared_address_and_the_last_one_frees_it()
     {
         var pool = new AddressPool([IPNetwork.Parse("192.0.2.9/32")]);
         Assert.Equal(pool.Take("tcp"), pool.Take("udp", mayShareWith: other => other == "tcp"));
+        Assert.Equal("192.0.2.9", pool.Take("tcp", mayShareWith: _ => false));
 
         pool.Release("tcp");
         Assert.Throws<CloudException>(() => pool.Take("web"));
