@@ -84,10 +84,7 @@ spec:
         command: [mk-dns, --cluster-domain=cluster.local]
         env:
         - {name: MK_DNS_MULTI_TENANT, value: "$(MULTI_TENANT)"}
-        # Optimizing the code that runs often, and collecting garbage less often, saves a third of the CPU time of a query.
-        - {name: DOTNET_TieredCompilation, value: "1"}
-        - {name: DOTNET_TieredPGO, value: "1"}
-        - {name: DOTNET_GCgen0size, value: "400000"} # hexadecimal: 4 MiB
+        - {name: DOTNET_TieredCompilation, value: "1"} # optimizes the code that runs often
         - {name: SSL_CERT_FILE, value: /etc/ssl/certs/ca-certificates.crt}
         ports:
         - {name: dns, containerPort: 53, protocol: UDP}

@@ -32,6 +32,9 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
 
     /// <summary>The kernel's generation at the last full check that found no difference.</summary>
     private uint? _verified;
+
+    /// <summary>The same for the last check of any kind.</summary>
+    private uint? _seen;
     private int _checks;
 
     /// <summary>Chains in the tables now, as far as known.</summary>
@@ -64,6 +67,8 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
         if (_latest is not { } wanted || (generation is not null && generation == _verified)) return true;
 
         var isFullCheck = ++_checks % ChecksPerFullCheck == 0;
+        if (!isFullCheck && generation is not null && generation == _seen) return true;
+
         var isVerified = true;
         foreach (var table in _tables.Where(table => wanted.Table(table)[RuleSet.Canary] is not null))
         {
@@ -75,6 +80,7 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
             if (!isIntact) return false;
         }
 
+        _seen = generation;
         if (isVerified) _verified = generation;
         return true;
     }
