@@ -20,7 +20,8 @@ public sealed class NodeAddressesTests
     [Fact]
     public void Only_packets_to_those_networks_reach_the_node_ports()
     {
-        var ports = Ports([Service("web", new() { Type = "NodePort", Ports = [Port(nodePort: 30080)] })], Slice("web", Ready("10.244.0.2")));
+        var service = Service("web", new() { Type = "NodePort", Ports = [Port(nodePort: 30080)] });
+        var ports = Ports([service], Slice("web", Ready("10.244.0.2")));
         var rules = ServiceRules.Build(ports, ClusterCidr, 40000, [], ["192.0.2.1/32"]).Table("nat")["KUBE-SERVICES"]!;
         var jump = Assert.Single(rules, rule => rule.EndsWith("-j KUBE-NODEPORTS", StringComparison.Ordinal));
         Assert.Contains("-d 192.0.2.1/32", jump, StringComparison.Ordinal);

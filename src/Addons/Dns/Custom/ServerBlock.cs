@@ -20,7 +20,8 @@ internal sealed record ServerBlock(string Zone, RewriteRule[] Rewrites, Template
         var forwards = named["forward"].Select(ForwardRule.Parse)
             .Concat(zone.Length == 0 ? [ForwardRule.ToNode] : []).OrderByDescending(rule => rule.Zone.Length);
         return new(zone + ".", [.. named["rewrite"].Select(RewriteRule.Parse)], [.. named["template"].Select(TemplateRule.Parse)],
-            [.. named["hosts"].Select(line => HostsRule.Parse(line, files))], [.. forwards], cache, [.. named["log"].Select(LogRule.Parse)]);
+            [.. named["hosts"].Select(line => HostsRule.Parse(line, files))], [.. forwards], cache,
+            [.. named["log"].Select(LogRule.Parse)]);
     }
 
     /// <returns>The name is null if the rules produce an invalid one.</returns>

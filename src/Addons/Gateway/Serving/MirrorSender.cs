@@ -28,7 +28,8 @@ internal sealed class MirrorSender(EndpointTable endpoints, BackendClients clien
             if (endpoints.Of(backend) is not [_, ..] candidates) continue;
 
             var url = MessageCopier.UrlOf(backend.Scheme + candidates[Random.Shared.Next(candidates.Length)] + target);
-            var copy = RequestCopy.Of(request, HttpMethod.Parse(request.Method), url, body.IsEmpty ? null : new ReadOnlyMemoryContent(body));
+            var content = body.IsEmpty ? null : new ReadOnlyMemoryContent(body);
+            var copy = RequestCopy.Of(request, HttpMethod.Parse(request.Method), url, content);
             copy.Headers.TryAddWithoutValidation(PassCount.Header, Mark);
             if (BackendForwarder.NeedsHttp2(backend, request))
                 (copy.Version, copy.VersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);

@@ -74,7 +74,8 @@ internal static class Manifests
     }
 
     public static string Authority(string name, X509Certificate2 certificate) =>
-        $"kind: ConfigMap\nmetadata: {{name: {name}}}\ndata: {{ca.crt: \"{certificate.ExportCertificatePem().ReplaceLineEndings(@"\n")}\"}}";
+        $"kind: ConfigMap\nmetadata: {{name: {name}}}\n"
+        + $"data: {{ca.crt: \"{certificate.ExportCertificatePem().ReplaceLineEndings(@"\n")}\"}}";
 
     public static string Base64(string text) => Convert.ToBase64String(Encoding.ASCII.GetBytes(text));
 
