@@ -130,7 +130,8 @@ public sealed record ProxyOptions
             return $"--proxy-mode: \"{ProxyMode}\" is not supported; use iptables or nftables";
         if (PodNetwork is not ("direct" or "auto" or "vxlan" or "none"))
             return $"--pod-network: \"{PodNetwork}\" is not supported; use direct, auto, vxlan or none";
-        if (NodePortAddresses.FirstOrDefault(item => !Services.NodePortAddresses.IsValid(item)) is { } unknown)
+        var networks = NodePortAddresses.Except(["primary", "localhost", "all"]);
+        if (networks.FirstOrDefault(item => !IPNetwork.TryParse(item, out _)) is { } unknown)
             return $"--nodeport-addresses: \"{unknown}\" is not a CIDR, primary, localhost or all";
         if (ConntrackMaxPerCore < 0 || ConntrackMin < 0 || ConntrackTcpTimeoutEstablished < TimeSpan.Zero)
             return "the values of the --conntrack flags must not be negative";

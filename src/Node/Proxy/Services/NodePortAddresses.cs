@@ -6,8 +6,6 @@ namespace MiniKube.Node.Proxy.Services;
 /// <summary>Reads kube-proxy's <c>--nodeport-addresses</c>. Pure.</summary>
 internal static class NodePortAddresses
 {
-    public static bool IsValid(string item) => item is "primary" or "localhost" or "all" || IPNetwork.TryParse(item, out _);
-
     /// <summary>Unlike in kube-proxy, a list without a network of the family closes its node ports, instead of opening them on all
     /// addresses.</summary>
     /// <param name="nodeIP">The node's address in the family; null if it is not known.</param>
