@@ -106,6 +106,6 @@ spec:
         - {name: dotnet, mountPath: /usr/share/dotnet, readOnly: true}
         - {name: authorities, mountPath: /etc/ssl/certs, readOnly: true}
       volumes:
+      - {name: dotnet, hostPath: {path: $(DOTNET_ROOT), type: Directory}}
       # For name servers with `tls://`.
       - {name: authorities, hostPath: {path: /etc/ssl/certs, type: DirectoryOrCreate}}
-      - {name: dotnet, hostPath: {path: $(DOTNET_ROOT), type: Directory}}

@@ -153,6 +153,6 @@ template:
       - {name: dotnet, mountPath: /usr/share/dotnet, readOnly: true}
       - {name: authorities, mountPath: /etc/ssl/certs, readOnly: true}
     volumes:
+    - {name: dotnet, hostPath: {path: $(DOTNET_ROOT), type: Directory}}
     # For a BackendTLSPolicy with `wellKnownCACertificates: System`.
     - {name: authorities, hostPath: {path: /etc/ssl/certs, type: DirectoryOrCreate}}
-    - {name: dotnet, hostPath: {path: $(DOTNET_ROOT), type: Directory}}

@@ -27,6 +27,7 @@ public sealed class SettingsTests
             Taints = settings.Taints,
             Capacity = settings.Capacity,
             NodeAddresses = settings.NodeAddresses,
+            ExternalAddresses = settings.ExternalAddresses,
             Eviction = again.Eviction with { SoftGracePeriods = settings.Eviction.SoftGracePeriods },
             Hardening = again.Hardening with { Tls = settings.Hardening.Tls },
             Reserved = again.Reserved with { Kube = settings.Reserved.Kube, System = settings.Reserved.System },
