@@ -113,7 +113,7 @@ public sealed class PodRoutesTests : IAsyncLifetime
 
     [Theory]
     [InlineData("flannel", "10.244.0.0/16", "--pod-network: \"flannel\" is not supported; use direct, auto, vxlan or none")]
-    [InlineData("auto", "10.244.0.0/16,fd00::/56", "--pod-network=auto does not support an IPv6 network in --cluster-cidr")]
+    [InlineData("auto", "10.244.0.0/16,fd00::/56", null)]
     [InlineData("none", "10.244.0.0/16,fd00::/56", null)]
     public void The_flag_is_validated(string podNetwork, string cidr, string? problem) =>
         Assert.Equal(problem, new ProxyOptions { Kubeconfig = "file", PodNetwork = podNetwork, ClusterCidr = cidr }.Validate());
