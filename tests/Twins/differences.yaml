@@ -293,3 +293,8 @@
   kubernetes: When a Service loses its last serving endpoint, UDP flows to its node port still go to the former pod.
   minikube: These flows are deleted, as those to the Service's other addresses are.
   gains: The client. It is refused at once, and its packets do not reach a pod that has left the Service.
+- component: proxy
+  name: refusal-on-the-node
+  kubernetes: With nftables, a node that sends UDP to its own node port without endpoints gets "connection refused" when it reads.
+  minikube: Sending already fails, with "operation not permitted".
+  gains: The operator. One rule refuses a Service on all its addresses, so there are fewer rules to write.

@@ -67,6 +67,16 @@ internal sealed class ServiceTwin(LabObjects objects, NodeLab ours, NodeLab orig
         connections.Where(before.ContainsKey).GroupBy(c => (c.Route, before[c].Split(' ')[0])).ToDictionary(same => same.Key, same =>
             string.Join(", ", same.Select(c => c.LastAnswer == before[c] ? "kept" : c.IsAnswered ? "moved" : c.LastAnswer).Distinct()));
 
+    /// <summary>The name of a difference for a UDP Service in which no endpoint serves; null if it has none.</summary>
+    private static string? CauseWithoutEndpoints(Route route, string own, string theirs)
+    {
+        if (theirs == "kept") return "flows-without-endpoints";
+
+        var staysOnNode = route is { Source: NodeLab.Node, Address: NodeLab.Node };
+        var isRefused = theirs.EndsWith(Connection.Refused, StringComparison.Ordinal);
+        return staysOnNode && isRefused && own == Connection.Silent ? "refusal-on-the-node" : null;
+    }
+
     private void CompareFates(Dictionary<(Route Route, string Endpoint), string> own, Dictionary<(Route, string), string> theirs)
     {
         foreach (var key in own.Keys.Where(theirs.ContainsKey))
@@ -104,8 +114,8 @@ internal sealed class ServiceTwin(LabObjects objects, NodeLab ours, NodeLab orig
         var isDrawn = what != NewConnections || spec.Contains("ClientIP", StringComparison.Ordinal);
         if (mayBypass && isDrawn && (own + theirs).Contains("silent", StringComparison.Ordinal)) return;
 
-        var isEnded = route.IsUdp && theirs == "kept" && _unserved.Contains(service);
-        if (isEnded && KnownDifference.IsListed("proxy", "flows-without-endpoints")) return;
+        var cause = route.IsUdp && _unserved.Contains(service) ? CauseWithoutEndpoints(route, own, theirs) : null;
+        if (cause is not null && KnownDifference.IsListed("proxy", cause)) return;
 
 
         Differences.Add($"{route}, {what}\n  kube-proxy: {theirs}\n  MiniKube:   {own}\n  {spec}\n  {_endpoints[service]}");

@@ -163,7 +163,8 @@ public sealed partial class GatewayPlanTests
     private static GatewayPlan Plan(List<IKubeObject> objects, DateTimeOffset? now = null)
     {
         var demand = new GatewayDemand([.. objects.OfType<IngressClass>()], objects.OfType<Ingress>(), objects.OfType<GatewayClass>(),
-            objects.OfType<GatewayObject>(), []) { FindNamespace = Cache<Namespace>().Get };
+            objects.OfType<GatewayObject>(), [])
+        { FindNamespace = Cache<Namespace>().Get };
         return GatewayPlan.For(new ClusterState(demand, [.. objects.OfType<RouteObject>()], Cache<Service>(),
             demand.Secrets.ToDictionary(s => s, _ => new SecretCertificate(null, "not found")), ["192.0.2.7"],
             now ?? DateTimeOffset.UnixEpoch));

@@ -31,7 +31,7 @@ internal sealed class UdpPort : IAsyncDisposable
         if (address.Address.Equals(IPAddress.IPv6Any)) _socket.DualMode = true;
         _socket.Bind(address);
         Address = (IPEndPoint)_socket.LocalEndPoint!;
-        _running = Task.Run(RunAsync);
+        _running = Task.Run(RunAsync, CancellationToken.None);
     }
 
     /// <summary>With the real port.</summary>
@@ -108,9 +108,9 @@ internal sealed class UdpPort : IAsyncDisposable
             while (await HasAnswerAsync(session))
             {
                 using var buffer = MemoryPool<byte>.Shared.Rent(MaxPacketBytes);
-                var length = await session.Socket.ReceiveAsync(buffer.Memory);
+                var length = await session.Socket.ReceiveAsync(buffer.Memory, CancellationToken.None);
                 session.LastUse = Environment.TickCount64;
-                await _socket.SendToAsync(buffer.Memory[..length], client);
+                await _socket.SendToAsync(buffer.Memory[..length], client, CancellationToken.None);
             }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)

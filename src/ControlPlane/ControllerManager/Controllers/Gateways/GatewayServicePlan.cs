@@ -69,7 +69,7 @@ internal static class GatewayServicePlan
 
             // A Gateway keeps its address while none of its listeners is valid.
             var name = GatewayServices.NameOf(gateway);
-            var address = GatewayServices.RequestedAddressesOf(gateway).FirstOrDefault();
+            var address = GatewayServices.RequestedAddressesOf(gateway) is [var first, ..] ? first : null;
             if (ports.Count > 0) yield return GatewayAddonPlan.Service(template, name, ports, address);
             else if (services.Get(AddonNamespace, name) is { } known) yield return known;
         }
