@@ -13,6 +13,10 @@ public static class NodeState
         /// <summary><c>True</c>, <c>False</c> or <c>Unknown</c>.</summary>
         public string ReadyStatus => node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown";
 
+        /// <summary>Whether it is about to be removed, so that load balancers should send it no new connections.</summary>
+        public bool IsBeingRemoved =>
+            node.IsBeingDeleted || node.Spec?.Taints?.Any(taint => taint.Key == "ToBeDeletedByClusterAutoscaler") == true;
+
         /// <summary>The networks of the node's pods, one for each address family. Empty until they are allocated.</summary>
         public IReadOnlyList<string> PodCidrs =>
             node.Spec?.PodCIDRs is { Count: > 0 } all ? all : node.Spec?.PodCIDR is { Length: > 0 } one ? [one] : [];

@@ -31,7 +31,6 @@ public sealed class ProxyLoop : IDisposable
     private const string Routes = "routes";
     private const string Check = "check";
     private const string Loss = "loss";
-    private const string LeavingTaint = "ToBeDeletedByClusterAutoscaler";
     private static readonly TimeSpan RouteRetry = TimeSpan.FromSeconds(3);
     private readonly ProxyOptions _options;
     private readonly string _nodeName;
@@ -102,8 +101,7 @@ public sealed class ProxyLoop : IDisposable
     public string? AddressProblem => _failover?.Problem;
 
     /// <summary>The reason why load balancers should send no new connections to this node, or null.</summary>
-    public string? NodeProblem => _nodes.Lister.Get(null, _nodeName) is { } self
-        && (self.IsBeingDeleted || self.Spec?.Taints?.Any(taint => taint.Key == LeavingTaint) == true) ? "the node is being removed" : null;
+    public string? NodeProblem => _nodes.Lister.Get(null, _nodeName)?.IsBeingRemoved == true ? "the node is being removed" : null;
 
     /// <summary>
     /// Runs until cancelled. The first write waits for complete caches, so that a restarted proxy never removes rules it merely does not

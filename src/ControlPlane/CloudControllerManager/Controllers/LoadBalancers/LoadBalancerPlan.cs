@@ -9,7 +9,6 @@ namespace MiniKube.ControlPlane.CloudControllerManager.Controllers.LoadBalancers
 public static class LoadBalancerPlan
 {
     private const string Excluded = "node.kubernetes.io/exclude-from-external-load-balancers";
-    private const string LeavingSoon = "ToBeDeletedByClusterAutoscaler";
 
     /// <summary>The values of the label that do not exclude a node. They are the ones that Go parses as false.</summary>
     private static readonly string[] False = ["0", "f", "F", "false", "FALSE", "False"];
@@ -57,8 +56,7 @@ public static class LoadBalancerPlan
 
     /// <summary>The node as a target of load balancers; null if it must not get traffic from them. Whether it is ready does not matter:
     /// load balancers find that out themselves, and sooner.</summary>
-    public static CloudNode? Target(Node node) =>
-        node.IsBeingDeleted || IsExcluded(node) || node.Spec?.Taints?.Any(t => t.Key == LeavingSoon) == true ? null : CloudNode.Of(node);
+    public static CloudNode? Target(Node node) => node.IsBeingRemoved || IsExcluded(node) ? null : CloudNode.Of(node);
 
     private static bool IsExcluded(Node node) => node.Labels.TryGetValue(Excluded, out var value) && !False.Contains(value);
 }
