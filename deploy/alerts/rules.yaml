@@ -233,6 +233,34 @@ groups:
         expr: mk_doctor_findings{check="MachineDiskSick"} > 0
         labels: { severity: critical }
         annotations: { summary: A machine cannot write to its disk., fix: mk doctor }
+      - alert: ControlPlanePathBroken
+        expr: mk_doctor_findings{check="ControlPlanePathBroken"} > 0
+        labels: { severity: critical }
+        annotations: { summary: "Two of the cluster's processes cannot reach each other.", fix: mk doctor }
+      - alert: NodePathBroken
+        expr: mk_doctor_findings{check="NodePathBroken"} > 0
+        labels: { severity: critical }
+        annotations: { summary: "The pods of two local nodes cannot reach each other.", fix: mk doctor }
+      - alert: DefaultRouteLost
+        expr: mk_doctor_findings{check="DefaultRouteLost"} > 0
+        labels: { severity: critical }
+        annotations: { summary: "A machine has lost its default route.", fix: mk doctor }
+      - alert: MachineLinkDown
+        expr: mk_doctor_findings{check="MachineLinkDown"} > 0
+        labels: { severity: critical }
+        annotations: { summary: "A machine's network device is down.", fix: mk doctor }
+      - alert: MachineMountMissing
+        expr: mk_doctor_findings{check="MachineMountMissing"} > 0
+        labels: { severity: critical }
+        annotations: { summary: "A disk with the cluster's files is not mounted.", fix: mk doctor }
+      - alert: PodBroken
+        expr: mk_doctor_findings{check="PodBroken"} > 0
+        labels: { severity: critical }
+        annotations: { summary: "A pod has lost its link or a volume, or a process of it is stopped.", fix: mk doctor }
+      - alert: ServiceWithoutPods
+        expr: mk_doctor_findings{check="ServiceWithoutPods"} > 0
+        labels: { severity: critical }
+        annotations: { summary: "A published Service has no pods.", fix: mk doctor }
       - alert: MachineUnitFailed
         expr: mk_doctor_findings{check="MachineUnitFailed"} > 0
         labels: { severity: warning }

@@ -7,6 +7,7 @@ using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Machine;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
+using MiniKube.Machinery.Cluster.Observation.Checkups;
 using MiniKube.Node.Agent.Logging;
 
 namespace MiniKube.Node.Agent;
@@ -43,6 +44,7 @@ internal sealed class MachineUpkeep(ClusterPaths paths, KubeClient node, TimePro
     {
         while (true)
         {
+            await TryAsync("default route", (_, stop) => Task.Run(Uplink.RememberGateway, stop), cancellationToken);
             await Task.Delay(RepairInterval, time, cancellationToken);
             await TryAsync("firewall rules", RestoreRulesAsync, cancellationToken);
         }

@@ -30,7 +30,7 @@ public sealed partial class DoctorTests
     public void A_warning_counts_while_it_repeats(int count, string first, string last, bool isReported)
     {
         var facts = Healthy with { Api = new ApiFacts { Warnings = [Warning("Service", "NeverHeardOf", count, first, last)] } };
-        if (isReported) BothSay("✗ warnings repeat (NeverHeardOf): Service shop/a", facts);
+        if (isReported) Says("! warnings repeat (NeverHeardOf): Service shop/a", facts);
         else Assert.Empty(Find(facts));
     }
 
@@ -73,12 +73,15 @@ public sealed partial class DoctorTests
     }
 
     [Fact]
-    public void The_report_ends_with_what_is_not_explained()
+    public void The_report_begins_with_the_harm_and_counts_what_has_passed()
     {
-        var facts = Healthy with { ProvenBackup = null, PodStarts = [new("node-1"), new("node-2", "no such plugin")] };
-        var ending = Diagnosis.Text(Examination.Of(facts)).Split("The cause of these symptoms is not known:\n")[1];
-        Assert.StartsWith("\n✗ a new pod does not start on node-2\n    no such plugin\n", ending, StringComparison.Ordinal);
-        Assert.DoesNotContain("backup", ending, StringComparison.Ordinal);
+        var facts = Healthy with { ProvenBackup = null, PodStarts = [new("node-1"), new("node-2", "No such plugin.")] };
+
+        var text = Diagnosis.Text(Examination.Of(facts));
+
+        Assert.StartsWith("✗ a new pod does not start on node-2\n    No such plugin. No check knows the cause.\n", text,
+            StringComparison.Ordinal);
+        Assert.Matches(@"^✓ \d+ checks have passed", Assert.Single(text.Split('\n'), line => line.StartsWith('✓')));
     }
 
     [Fact]

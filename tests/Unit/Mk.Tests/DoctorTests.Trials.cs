@@ -107,8 +107,8 @@ public sealed partial class DoctorTests
     [Fact]
     public void Trials_use_a_pod_that_no_policy_restricts()
     {
-        Assert.Equal("u1", TrialReader.Plan(Healthy with { Api = WithIngress }, "node-1")[0].Pod);
-        Assert.Null(TrialReader.Plan(Healthy with { Api = WithIngress with { NetworkPolicies = [DenyAll] } }, "node-1")[0].Pod);
+        Assert.Equal("u1", TrialPlan.Of(Healthy with { Api = WithIngress }, "node-1")[0].Pod);
+        Assert.Null(TrialPlan.Of(Healthy with { Api = WithIngress with { NetworkPolicies = [DenyAll] } }, "node-1")[0].Pod);
     }
 
     [Theory]
@@ -230,5 +230,5 @@ public sealed partial class DoctorTests
         Healthy with { Api = api, Trials = [new TrialResult("node-1", trial, outcome)] };
 
     private static void Says(string line, Facts facts) =>
-        Assert.Contains("\n" + line, Diagnosis.Text(Examination.Of(facts)), StringComparison.Ordinal);
+        Assert.Contains("\n" + line, "\n" + Diagnosis.Text(Examination.Of(facts), listsAll: true), StringComparison.Ordinal);
 }

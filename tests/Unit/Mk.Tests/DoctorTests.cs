@@ -98,7 +98,8 @@ public sealed partial class DoctorTests
     public void What_cannot_be_checked_does_not_count_as_in_order()
     {
         var results = Examination.Of(Healthy with { Api = null, ApiFailure = "refused" });
-        Assert.Contains("? Secrets are encrypted (cannot be checked now)\n", Diagnosis.Text(results), StringComparison.Ordinal);
+        Assert.Contains("? Secrets are encrypted (cannot be checked now)\n", Diagnosis.Text(results, listsAll: true),
+            StringComparison.Ordinal);
         Assert.DoesNotContain("PasswordInConfigMap", Diagnosis.Metrics(results), StringComparison.Ordinal);
         Assert.Contains("mk_doctor_findings{check=\"KubeAPIDown\"} 1\n", Diagnosis.Metrics(results), StringComparison.Ordinal);
     }

@@ -18,8 +18,9 @@ public sealed class ForgedLinesTests
     [Fact]
     public void Each_part_of_a_finding_is_one_line()
     {
-        var result = new CheckResult(new Check("", "", _ => []), WasPossible: true, [new Finding(Severity.Warning, Text, Text, Text)]);
-        Assert.Equal($"\n! {Escaped}\n    {Escaped}\n    fix: {Escaped}\n", Diagnosis.Text([result]));
+        var finding = new Finding(Text, Text, Text) { Severity = Severity.Warning };
+        var result = new CheckResult(new Check("", "", _ => []), WasPossible: true, [finding]);
+        Assert.Equal($"! {Escaped}\n    {Escaped}\n    fix: {Escaped}\n\n", Diagnosis.Text([result], listsAll: true));
     }
 
     [Fact]

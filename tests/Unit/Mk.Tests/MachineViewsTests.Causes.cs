@@ -1,7 +1,5 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Doctor;
-using MiniKube.Cli.Mk.Doctor.Checks;
-using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation.Machines;
 using MiniKube.Machinery.Cluster.Pki;
@@ -31,34 +29,6 @@ public sealed partial class MachineViewsTests
         Advises(Of(damaged), "the data of store-m1", "snapshot restore", "mk start");
         Advises(Of(damaged, M2), "the data of store-m1", "on m2: sudo mk store recover", "mk leave");
         Advises(Of(damaged, M2, Dead), "the data of store-m1", "first start store-m3", "mk leave m3");
-    }
-
-    [Theory]
-    [InlineData("10.244.0.2 10.244.0.3", 5, 0)]
-    [InlineData("10.244.0.2", 5, 1)]
-    [InlineData("10.244.0.2", 0, 0)]
-    [InlineData("", 5, 0)]
-    public void A_ready_pod_without_its_route_is_cut_off(string routes, int minutes, int findings)
-    {
-        var facts = Of(M1);
-        facts = facts with
-        {
-            Machine = new MachineFacts { Node = "m1", HostRoutes = routes.Split(' ').ToHashSet() },
-            Api = new ApiFacts { Pods = [ReadyPod("10.244.0.2", 5), ReadyPod("10.244.0.3", minutes)] },
-        };
-
-        Assert.Equal(findings, PodNetworkChecks.PodsHaveRoutes(facts).Count());
-
-        Pod ReadyPod(string address, int age) => new()
-        {
-            Metadata = new() { Name = address, Namespace = "default" },
-            Spec = new() { NodeName = "m1", Containers = [] },
-            Status = new()
-            {
-                PodIP = address,
-                Conditions = [new() { Type = "Ready", Status = "True", LastTransitionTime = facts.Now.AddMinutes(-age) }],
-            },
-        };
     }
 
     [Fact]

@@ -8,7 +8,7 @@ using MiniKube.Machinery.Cluster.Model;
 
 namespace MiniKube.Cli.Mk.Commands;
 
-/// <summary><c>mk doctor</c>. The exit code is 1 if something does not work now; warnings do not change it.</summary>
+/// <summary><c>mk doctor</c>. The exit code is 1 if there is a harm; warnings and notes do not change it.</summary>
 public static class DoctorCommand
 {
     public static Command Build(TimeProvider time)
@@ -19,10 +19,11 @@ public static class DoctorCommand
             HelpName = "FORMAT",
         }.AcceptOnlyFromAmong("prometheus");
         var spoil = new Option<bool>("--spoil") { Description = "examine the cluster even if that gives a running mystery away" };
+        var all = new Option<bool>("--all") { Description = "list the checks that have found nothing, instead of counting them" };
         var state = StateOption.Create();
         var command = new Command("doctor", "Find what is wrong or risky in the cluster or on this machine, and how to fix it")
         {
-            output, spoil, state,
+            output, all, spoil, state,
         };
         command.WorksEverywhere();
         command.SetAction(async (result, cancellationToken) =>
@@ -34,14 +35,15 @@ public static class DoctorCommand
             var findings = hasCluster
                 ? Examination.Of(await FactsReader.ReadAsync(result.Kinds.Open(paths, time), time, cancellationToken))
                 : await ExamineMachineAsync(result.Kinds, paths, time, cancellationToken);
-            await Console.Out.WriteAsync(result.GetValue(output) is null ? Diagnosis.Text(findings) : Diagnosis.Metrics(findings),
-                CancellationToken.None);
+            var listsAll = result.GetValue(all) || !hasCluster;
+            var text = result.GetValue(output) is null ? Diagnosis.Text(findings, listsAll) : Diagnosis.Metrics(findings);
+            await Console.Out.WriteAsync(text, CancellationToken.None);
             if (result.GetValue(output) is null && ClusterSpec.Load(paths) is { IsWorker: true })
                 await Console.Out.WriteLineAsync("\nA worker may not read the cluster's objects. Check those on the control plane.",
                     CancellationToken.None);
             if (!hasCluster)
                 throw new CommandException($"no cluster found in {paths.Root}, so only this machine was checked; start one with `mk up`");
-            return findings.SelectMany(f => f.Findings).Any(f => f.Severity == Severity.Error) ? 1 : 0;
+            return findings.Roots().Count > 0 ? 1 : 0;
         });
         return command;
     }
@@ -54,6 +56,6 @@ public static class DoctorCommand
         var spec = await kind.Lifecycle.AdaptAsync(kind.PlanOf(new ClusterSpec()), [], cancellationToken);
         var problems = await kind.Lifecycle.InspectAsync(new LocalCluster(kind, spec, paths, time), cancellationToken);
         var facts = new Facts { Kinds = kinds, Now = time.GetUtcNow(), Machine = new MachineFacts { Problems = problems } };
-        return [.. Examination.Of(facts).Where(r => r.Check == Examination.MachineIsFit)];
+        return Examination.OfMachineAlone(facts);
     }
 }

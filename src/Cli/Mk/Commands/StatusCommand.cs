@@ -10,7 +10,7 @@ using MiniKube.Machinery.Cluster.Observation;
 
 namespace MiniKube.Cli.Mk.Commands;
 
-/// <summary><c>mk status</c>. The exit code is 0 if every process, machine, node and add-on is healthy, else 1.</summary>
+/// <summary><c>mk status</c>. It shows the harms that <c>mk doctor</c> shows, and exits with 1 if there is one.</summary>
 public static class StatusCommand
 {
     private static readonly TimeSpan Sample = TimeSpan.FromMilliseconds(500);
@@ -52,14 +52,20 @@ public static class StatusCommand
     /// <param name="hidesReasons">During a mystery, which a finding would give away.</param>
     internal static (string Text, bool IsHealthy) Describe(Facts facts, bool hidesReasons)
     {
-        var findings = Examination.ForStatus(facts);
-        var tables = facts.Machines.Count > 0 ? MachineTable.Full(facts.Machines, facts.ApiFailure, findings.Count > 0)
+        var harms = Harms(facts, hidesReasons);
+        var tables = facts.Machines.Count > 0 ? MachineTable.Full(facts.Machines, facts.ApiFailure, harms.Length > 0)
             : StatusTable.Full(facts.Processes, hidesReasons);
         tables += Tenancy(facts.Spec);
         if (facts.Spec.Disabled is { } disabled) tables += $"Disabled: {string.Join(", ", disabled)}\n";
-        var rest = findings.Count > 0 ? "The cluster is not healthy.\n" + (hidesReasons ? "" : Diagnosis.Explain(findings))
-            : facts.Objects is null ? "The add-ons could not be checked, because the API has not responded.\n"
-            : "";
-        return (tables + rest, rest.Length == 0 && facts.Processes.All(p => p.IsHealthy) && facts.Machines.All(m => m.IsHealthy));
+        var rest = harms.Length == 0 && facts.Objects is null ? "The add-ons could not be checked, because the API has not responded.\n"
+            : harms;
+        return (tables + rest, rest.Length == 0);
+    }
+
+    /// <summary>Empty if there are none.</summary>
+    internal static string Harms(Facts facts, bool hidesReasons)
+    {
+        var results = Examination.Of(facts);
+        return results.Roots().Count == 0 ? "" : "The cluster is not healthy.\n" + (hidesReasons ? "" : Diagnosis.Harms(results));
     }
 }

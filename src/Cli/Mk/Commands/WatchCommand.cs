@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
+using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Cli.Mk.Mysteries;
 using MiniKube.Cli.Mk.Needs;
 using MiniKube.Cli.Mk.Parsing;
 using MiniKube.Cli.Mk.Printing;
@@ -52,11 +54,12 @@ public static class WatchCommand
         var objects = client is null ? null : new WatchedObjects(client, time) { Summarizes = summarizes };
         var kind = cluster.Kind.Commands();
         var screen = new WatchScreen(objects, kind.HintPrefix);
+        var harms = new HarmWatch(cluster, () => MysteryState.IsUnsolved(cluster.Paths), time);
         Func<ClusterView, string> show = format is null
-            ? screen.Next
-            : v => ViewDocument.Of(v, verbs, kind.Shell) + "\n";
+            ? v => screen.Next(harms.Extend(v))
+            : v => ViewDocument.Of(harms.Extend(v), verbs, kind.Shell) + "\n";
         var observer = new ClusterObserver(cluster, time) { Summarizes = summarizes };
-        var loops = new LoopGroup(time).Add("views", stop => PrintAsync(observer, show, stop));
+        var loops = new LoopGroup(time).Add("views", stop => PrintAsync(observer, show, stop)).Add("harms", harms.RunAsync);
         if (format is null && objects is not null) loops.Add("objects", objects.RunAsync);
         await RunAsync(loops, format is null && !Console.IsInputRedirected && !Console.IsOutputRedirected, cancellationToken);
     }

@@ -22,13 +22,14 @@ internal sealed class WatchScreen(WatchedObjects? objects, string shell)
         if (view.Problems.Count == 0) text.Append("The cluster's components are working.\n");
         foreach (var problem in view.Problems)
         {
-            text.Append(CultureInfo.InvariantCulture, $"{problem.Title}, for {Age.Short(view.Time - problem.Since)}.\n");
-            text.Append(CultureInfo.InvariantCulture, $"  does not work:  {problem.Fails}\n  still works:    {problem.Works}\n");
+            text.Append(CultureInfo.InvariantCulture, $"{TerminalText.Line(problem.Title)}, for {Age.Short(view.Time - problem.Since)}.\n");
+            text.Append(CultureInfo.InvariantCulture, $"  does not work:  {TerminalText.Line(problem.Fails)}\n");
+            if (problem.Works.Length > 0) text.Append(CultureInfo.InvariantCulture, $"  still works:    {problem.Works}\n");
             if (problem.Repair.Length > 0)
                 text.Append("  to repair it:   ")
                     .AppendJoin(" && ", problem.Repair.Split(" && ").Select(c => shell + Installation.Hint(c))).Append('\n');
             if (problem.RepairElsewhere.Length > 0)
-                text.Append("  to repair it:   ").Append(Installation.Hint(problem.RepairElsewhere)).Append('\n');
+                text.Append("  to repair it:   ").Append(TerminalText.Line(Installation.Hint(problem.RepairElsewhere))).Append('\n');
         }
 
         text.Append('\n').Append(view.Machines.Count > 0 ? MachineTable.Full(view.Machines) : StatusTable.Full(view.Processes));

@@ -1,19 +1,38 @@
+using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor;
 
 /// <summary>The parts of findings that depend on where a command has to be typed, or that several checks share.</summary>
-internal static class Advice
+internal static partial class Advice
 {
     private const int MaxQuoteLength = 300;
     private const int MaxNames = 5;
+
+    /// <summary>A unit's name as a word of a command. Another machine may have reported it, and must not choose the command.</summary>
+    public static string UnitWord(string unit) => UnitName().IsMatch(unit) ? $"'{unit}'" : "UNIT";
 
     /// <summary>What precedes a command for a node, if that is another machine.</summary>
     public static string On(this Facts facts, string node) => facts.Machines.Any(m => m.Name == node && !m.IsLocal) ? $"on {node}: " : "";
 
     /// <summary>What precedes a command that a worker refuses.</summary>
     public static string OnControlPlane(this Facts facts) => facts.IsWorker ? "on the control plane: " : "";
+
+    /// <summary>The node of a process. The control plane of a local cluster is on none, and has the name of the doctor's own place.
+    /// </summary>
+    public static string PlaceOf(this Facts facts, ProcessStatus process)
+    {
+        if (process.Machine.Length > 0) return process.Machine;
+        if (process.Process.Kind == ProcessKind.SimulatedNode) return process.Process.Name;
+        return process.Process.RunsOn > 0 ? facts.Plan.NodeName(process.Process.RunsOn) : facts.OwnName;
+    }
+
+    /// <summary>The nodes that share the doctor's own kernel and packages.</summary>
+    public static IEnumerable<string> OwnPlaces(this Facts facts) =>
+        facts.Plan.NodeNumbers.Select(facts.Plan.NodeName).Append(facts.OwnName);
 
     public static string JoinAgain(bool isControlPlane) =>
         $"join again with the command that `mk token create{(isControlPlane ? " --control-plane" : "")} --print-join-command` prints "
@@ -37,4 +56,7 @@ internal static class Advice
 
     /// <summary>The message of an event or an error, short enough for a finding.</summary>
     public static string Quote(string? message) => LongText.Shorten(message ?? "", MaxQuoteLength);
+
+    [GeneratedRegex(@"^\w[\w@:.\\-]*\z")]
+    private static partial Regex UnitName();
 }

@@ -9,11 +9,23 @@ namespace MiniKube.Cli.Mk.Doctor;
 /// <summary>What is behind a Service, and whether it may refuse connections on purpose.</summary>
 internal static class Backends
 {
+    private static readonly TimeSpan NewService = TimeSpan.FromSeconds(30);
+
     public static bool HasReadyEndpoint(this ApiFacts api, Service service) => api.EndpointSlices.HaveReadyEndpoint(service);
 
     public static bool HaveReadyEndpoint(this IEnumerable<EndpointSlice> slices, Service service) => slices
         .Where(s => s.Namespace == service.Namespace && s.Labels.GetValueOrDefault(WellKnownLabels.ServiceName) == service.Name)
         .SelectMany(s => s.Endpoints ?? []).Any(e => e.Conditions?.Ready != false);
+
+    /// <summary>Whether its selector matches no pod, not even one that is starting. A new Service may come before its pods.</summary>
+    public static bool LacksPods(this ApiFacts api, Service service, DateTimeOffset now)
+    {
+        if (service.Spec?.Selector is not { Count: > 0 } labels || service.IsBeingDeleted) return false;
+        if (now - service.Metadata?.CreationTimestamp?.Value < NewService || api.HasReadyEndpoint(service)) return false;
+
+        var selector = Selector.From(new LabelSelector { MatchLabels = labels });
+        return !api.Pods.Any(pod => pod.Namespace == service.Namespace && !pod.IsTerminal && selector.Matches(pod.Labels));
+    }
 
     /// <summary>Whether a network policy selects the pod.</summary>
     /// <param name="direction"><c>Ingress</c> or <c>Egress</c>.</param>

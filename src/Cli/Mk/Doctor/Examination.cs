@@ -3,59 +3,131 @@ using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Doctor;
 
-/// <summary>Every check, one line each, and what they find.</summary>
+/// <summary>Every check, one line each, and what they find. The list that a check is in gives its findings their <see cref="Role"/>.
+/// </summary>
 public static class Examination
 {
     /// <summary>The checks of <c>mk up</c>, which need no cluster.</summary>
     public static Check MachineIsFit { get; } =
-        new("this machine can run the cluster", "MachineNotFit", MachineChecks.IsFit) { Layer = Layer.Processes };
+        new("this machine can run the cluster", "MachineNotFit", MachineChecks.IsFit) { Role = Role.Cause, Part = Part.Software };
 
-    /// <summary>The checks of <c>mk status</c>: the causes that its tables do not show.</summary>
-    private static readonly string[] OfStatus =
-    [
-        "MachineAddressLost", "ClockOutsideCertificates", "MachineRemoved", "JoinUnfinished", "CertificateDamaged", "etcdMemberDamaged",
-        "ControlPlaneFrozen", "AddonDown", "ServicesUnreachable", "NamesDoNotResolve", "MachinePackagesChanged", "NodeDeleted",
-        "NodeRefusesPods", "MachineNotReady", "MachineDiskSick", "PodNotRunning", "ContainerRestarting", "WarningRepeats",
-        "MachineUnitFailed", "LimitReached",
-    ];
-
-    /// <summary>Causes come before their symptoms.</summary>
     public static IReadOnlyList<Check> Checks { get; } =
     [
-        .. OfFoundations,
-        .. OfProcesses.Select(c => c with { Layer = Layer.Processes }),
-        .. OfTraffic.Concat(OfRisks).Select(c => c with { Layer = Layer.Objects }),
-        .. OfSymptoms.Select(c => c with { Layer = Layer.Objects, IsUnexplained = true }),
+        .. HarmsOfMachines.Concat(HarmsOfTraffic).Concat(HarmsOfPods).Select(c => c with { Role = Role.Harm })
+            .Concat(Causes.Select(c => c with { Role = Role.Cause }))
+            .Concat(Risks.Select(c => c with { Role = Role.Risk }))
+            .Concat(Remarks.Select(c => c with { Role = Role.Remark }))
+            .OrderBy(c => c.Part),
     ];
 
-    private static Check[] OfFoundations =>
+    private static Check[] HarmsOfMachines =>
     [
-        new("this machine has its address", "MachineAddressLost", IdentityChecks.HasItsAddress) { Applies = HasMachines },
-        new("the clock fits the certificates", "ClockOutsideCertificates", IdentityChecks.ClockFitsCertificates),
         new("no machine was removed", "MachineRemoved", MembershipChecks.NoneWasRemoved)
-        { Layer = Layer.Membership, Applies = f => f.Machines.Any(m => m.IsRemoved) },
+        { Part = Part.Membership, Applies = f => f.Machines.Any(m => m.IsRemoved) },
         new("all joins have finished", "JoinUnfinished", MembershipChecks.JoinsHaveFinished)
-        { Layer = Layer.Membership, Applies = f => f.Unfinished is not null || f.Machines.Any(m => m.IsJoining) },
-        new("the certificate files are intact", "CertificateDamaged", IdentityChecks.CertificatesAreIntact) { Layer = Layer.Files },
-        new("no certificate expires soon", "KubeClientCertificateExpiration", DataChecks.CertificatesAreValid)
-        { Layer = Layer.Files, FindGap = f => f.CertificateFiles.Any(c => c.Start > f.Now) ? "the clock is in doubt" : null },
+        { Part = Part.Membership, Applies = f => f.Unfinished is not null || f.Machines.Any(m => m.IsJoining) },
+        new("the machines' disks take writes", "MachineDiskSick", DiskChecks.TakeWrites)
+        { Part = Part.Disk, Applies = HasMachines, FindGap = DiskChecks.Untried },
+        new("the programs that pods need are installed and current", "MachinePackagesChanged", MachineChecks.PackagesAreInPlace)
+        { Part = Part.Software },
         new("the store's members have their data", "etcdMemberDamaged", MembershipChecks.StoresHaveTheirData)
-        { Layer = Layer.Files, FindGap = DataChecks.SilentMembers },
+        { Part = Part.StoreData, FindGap = DataChecks.SilentMembers },
+        new("the control plane accepts changes", "ControlPlaneFrozen", ControlPlaneChecks.AcceptsChanges)
+        { Part = Part.ControlPlane, FindGap = f => f.ApiFailure.Length > 0 ? "the API does not respond" : null },
+        new("all machines respond", "MachineDown", MachineSetChecks.AllRespond)
+        { Part = Part.Machine, Applies = HasMachines, FindGap = UnseenControlPlane },
+        new("all processes are healthy", "TargetDown", ControlPlaneChecks.ProcessesAreHealthy)
+        { Part = Part.Process, FindGap = SilentMachines },
+        new("the cluster's processes reach each other", "ControlPlanePathBroken", PathChecks.AreOpen)
+        { Part = Part.Connection, Applies = f => f.Paths.Count > 0, FindGap = f => SilentMachines(f) ?? PathChecks.Untried(f) },
+        new("every node has its Node", "NodeDeleted", NodeChecks.AreRegistered, HasObjects) { Part = Part.NodeObject },
+        new("the API responds", "KubeAPIDown", ControlPlaneChecks.ApiResponds, f => HasObjects(f) || f.ApiFailure.Length > 0)
+        { Part = Part.Api },
+        new("no node evicts or refuses pods", "NodeRefusesPods", NodeChecks.TakePods, HasObjects)
+        { Part = Part.Node, FindGap = f => SilentMachines(f) ?? StaleObjects(f) },
+        new("all nodes are Ready", "MachineNotReady", MachineSetChecks.NodesAreReady,
+            f => HasMachines(f) ? f.Machines.All(m => m.IsReady is not null) : HasApi(f))
+        { Part = Part.Node, FindGap = f => SilentMachines(f) ?? StaleObjects(f) },
+        new("each machine has a route to the outside", "DefaultRouteLost", UplinkChecks.HaveDefaultRoutes)
+        { Part = Part.DefaultRoute, Applies = HasMachines, FindGap = SymptomChecks.UnexaminedMachines },
     ];
 
-    private static Check[] OfProcesses =>
+    private static Check[] HarmsOfTraffic =>
     [
-        new("the machines' disks take writes", "MachineDiskSick", DiskChecks.TakeWrites)
-        { Applies = HasMachines, FindGap = DiskChecks.Untried },
+        new("the pod network carries small and large packets between all machines", "PodNetworkBroken", PodNetworkChecks.CarriesPackets,
+            f => f.PodNetwork is not null)
+        { Part = Part.PodNetwork, Applies = HasSeveralMachines, FindGap = SilentMachines },
+        new("the pods of all nodes reach each other", "NodePathBroken", PodNetworkChecks.ConnectsLocalNodes, HasTrials)
+        { Part = Part.PodNetwork, Applies = IsLocal, FindGap = PodNetworkChecks.UntriedLocalNodes },
+        new("the add-ons run", "AddonDown", AddonChecks.AddonsRun, HasObjects)
+        { Part = Part.Addon, FindGap = f => SilentMachines(f) ?? StaleObjects(f) },
+        new("a Service answers on each node", "ServicesUnreachable", ServiceChecks.ServicesAnswer, HasTrials)
+        { Part = Part.Services, FindGap = ServiceChecks.UntriedServices },
+        new("a name resolves on each node", "NamesDoNotResolve", ServiceChecks.NamesResolve, HasTrials)
+        { Part = Part.Names, Applies = AddonChecks.HasDns, FindGap = ServiceChecks.UntriedNames },
+        new("the cluster's DNS gets answers from upstream", "NoUpstreamAnswers", NameServerChecks.UpstreamsAnswer, HasTrials)
+        { Part = Part.Upstream, Applies = AddonChecks.HasDns, FindGap = NameServerChecks.Untried },
+        new("required webhooks are reachable", "WebhookUnreachable", ControlPlaneChecks.WebhooksAreReachable, HasApi)
+        { Part = Part.Webhook },
+        new("the metrics API answers for each node", "MetricsMissing", AddonChecks.MetricsAnswer, f => f.Metrics is not null)
+        { Part = Part.Serving, Applies = AddonChecks.HasMetrics, FindGap = AddonChecks.UnmeasuredNodes },
+        new("the gateway accepts its Ingresses", "IngressNotServed", AddressChecks.IngressesAreServed)
+        { Part = Part.Serving, Applies = f => f.Api?.Ingresses.Count > 0 && !f.Spec.IsDisabled(AddonPods.Gateway.Part) },
+        new("published Services have pods", "ServiceWithoutPods", AddressChecks.PublishedServicesHavePods, HasApi) { Part = Part.Serving },
+        new("published addresses answer", "AddressUnreachable", AddressChecks.AddressesAnswer, HasTrials)
+        {
+            Part = Part.Serving,
+            Applies = f => f.Api?.GatewayAddresses is null || PublishedAddresses.Of(f).Count > 0,
+            FindGap = AddressChecks.UntriedAddresses,
+        },
+        new("none of MiniKube's limits has acted", "LimitReached", SymptomChecks.NoLimitActs, f => HasApi(f) && f.CanTry)
+        { FindGap = SymptomChecks.UnexaminedMachines },
+    ];
+
+    private static Check[] HarmsOfPods =>
+    [
+        new("each pod has its link, its processes and its volumes", "PodBroken", SandboxChecks.AreIntact, HasObjects)
+        { Part = Part.Sandbox, FindGap = SandboxChecks.Uninspected },
+        new("a new pod starts on each node", "NewPodsDoNotStart", NodeChecks.StartPods, f => f.PodStarts is not null)
+        { Part = Part.NewPods, FindGap = NodeChecks.UntriedNodes },
+        new("no pod is stuck in deletion", "PodStuckTerminating", DeletionChecks.PodsAreDeleted, HasApi) { Part = Part.PodEnd },
+        new("every pod that should run does", "PodNotRunning", PodChecks.PodsRun, HasApi)
+        { Part = Part.Pod, FindGap = f => SilentMachines(f) ?? StaleObjects(f) ?? PodChecks.UnreadyPods(f) },
+        new("no container keeps restarting", "ContainerRestarting", SymptomChecks.NoContainerRestarts, HasApi)
+        { Part = Part.Pod, FindGap = StaleObjects },
+        new("no namespace is stuck in deletion", "NamespaceStuckTerminating", DeletionChecks.NamespacesAreDeleted, HasApi)
+        { Part = Part.Workload },
+    ];
+
+    private static Check[] Causes =>
+    [
+        new("this machine has its address", "MachineAddressLost", IdentityChecks.HasItsAddress)
+        { Part = Part.Identity, Applies = HasMachines },
+        new("the clock fits the certificates", "ClockOutsideCertificates", IdentityChecks.ClockFitsCertificates) { Part = Part.Identity },
+        new("this machine's network device is up", "MachineLinkDown", UplinkChecks.LinkIsUp) { Part = Part.Link, Applies = HasMachines },
+        new("the cluster's disks are mounted", "MachineMountMissing", DiskChecks.AreMounted)
+        { Part = Part.Mount, Applies = HasMachines, FindGap = SymptomChecks.UnexaminedMachines },
+        new("the certificate files are intact", "CertificateDamaged", IdentityChecks.CertificatesAreIntact) { Part = Part.Certificates },
+        new("no certificate expires soon", "KubeClientCertificateExpiration", DataChecks.CertificatesAreValid)
+        { Part = Part.Certificates, FindGap = f => f.CertificateFiles.Any(c => c.Start > f.Now) ? "the clock is in doubt" : null },
         MachineIsFit,
-        new("the programs that pods need are installed and current", "MachinePackagesChanged", MachineChecks.PackagesAreInPlace),
-        new("the kernel has the features that pods need", "KernelFeatureMissing", MachineChecks.KernelIsComplete),
+        new("the kernel has the features that pods need", "KernelFeatureMissing", MachineChecks.KernelIsComplete) { Part = Part.Software },
+        new("the volumes match the folders on the nodes", "VolumeFolderMismatch", VolumeChecks.MatchFolders, HasApi)
+        { Part = Part.Volume, Applies = f => f.Folders is not null, FindGap = VolumeChecks.UnreadNodes },
+    ];
+
+    private static Check[] Remarks =>
+    [
+        new("no unit or mount has failed", "MachineUnitFailed", SymptomChecks.NoUnitHasFailed)
+        { Applies = HasMachines, FindGap = SymptomChecks.UnexaminedMachines },
+        new("workloads are not all in one namespace", "EverythingInOneNamespace", WorkloadChecks.UseNamespaces, HasApi),
+        new("Deployments have autoscalers", "DeploymentWithFixedReplicas", WorkloadChecks.DeploymentsAreAutoscaled, HasApi),
+    ];
+
+    private static Check[] Risks =>
+    [
+        new("no warning repeats", "WarningRepeats", SymptomChecks.NoWarningRepeats, HasApi) { FindGap = StaleObjects },
         new("the limits on files and processes are high enough", "MachineLimitTooLow", MachineChecks.LimitsAreHighEnough),
-        new("all machines respond", "MachineDown", MachineSetChecks.AllRespond) { Applies = HasMachines, FindGap = UnseenControlPlane },
-        new("the control plane accepts changes", "ControlPlaneFrozen", ControlPlaneChecks.AcceptsChanges)
-        { FindGap = f => f.ApiFailure.Length > 0 ? "the API does not respond" : null },
-        new("every node has its Node", "NodeDeleted", NodeChecks.AreRegistered, f => f.Objects is not null),
-        new("all processes are healthy", "TargetDown", ControlPlaneChecks.ProcessesAreHealthy) { FindGap = SilentMachines },
         new("the machines' clocks agree", "MachineClockSkew", MachineSetChecks.ClocksAgree)
         { Applies = HasSeveralMachines, FindGap = SilentMachines },
         new("the control plane has no CPU limits", "ControlPlaneCPULimited", ControlPlaneChecks.HasNoCpuLimits),
@@ -63,58 +135,8 @@ public static class Examination
         new("the store is well below its size limit", "etcdDatabaseQuotaLowSpace", DataChecks.QuotaHasSpace)
         { FindGap = DataChecks.SilentMembers },
         new("the store's disks are fast", "etcdHighFsyncDurations", DataChecks.DisksAreFast) { FindGap = DataChecks.SilentMembers },
-    ];
-
-    private static Check[] OfTraffic =>
-    [
-        new("the API responds", "KubeAPIDown", ControlPlaneChecks.ApiResponds, f => f.Objects is not null || f.ApiFailure.Length > 0),
-        new("no node evicts or refuses pods", "NodeRefusesPods", NodeChecks.TakePods, f => f.Objects is not null)
-        { FindGap = f => SilentMachines(f) ?? StaleObjects(f) },
-        new("all nodes are Ready", "MachineNotReady", MachineSetChecks.NodesAreReady,
-            f => HasMachines(f) ? f.Machines.All(m => m.IsReady is not null) : HasApi(f))
-        { FindGap = f => SilentMachines(f) ?? StaleObjects(f) },
-        new("the pod network carries small and large packets between all machines", "PodNetworkBroken", PodNetworkChecks.CarriesPackets,
-            f => f.PodNetwork is not null)
-        { Applies = HasSeveralMachines, FindGap = SilentMachines },
-        new("a Service answers on each node", "ServicesUnreachable", ServiceChecks.ServicesAnswer, HasTrials)
-        { FindGap = ServiceChecks.UntriedServices },
-        new("required webhooks are reachable", "WebhookUnreachable", ControlPlaneChecks.WebhooksAreReachable, HasApi),
-        new("the add-ons run", "AddonDown", AddonChecks.AddonsRun, f => f.Objects is not null)
-        { FindGap = f => SilentMachines(f) ?? StaleObjects(f) },
-        new("a name resolves on each node", "NamesDoNotResolve", ServiceChecks.NamesResolve, HasTrials)
-        { Applies = AddonChecks.HasDns, FindGap = ServiceChecks.UntriedNames },
-        new("the cluster's DNS gets answers from upstream", "NoUpstreamAnswers", NameServerChecks.UpstreamsAnswer, HasTrials)
-        { Applies = AddonChecks.HasDns, FindGap = NameServerChecks.Untried },
-        new("the metrics API answers for each node", "MetricsMissing", AddonChecks.MetricsAnswer, f => f.Metrics is not null)
-        { Applies = AddonChecks.HasMetrics, FindGap = AddonChecks.UnmeasuredNodes },
-        new("the gateway accepts its Ingresses", "IngressNotServed", AddressChecks.IngressesAreServed)
-        { Applies = f => f.Api?.Ingresses.Count > 0 && !f.Spec.IsDisabled(AddonPods.Gateway.Part) },
-        new("published addresses answer", "AddressUnreachable", AddressChecks.AddressesAnswer, HasTrials)
-        { Applies = f => f.Api?.GatewayAddresses is null || PublishedAddresses.Of(f).Count > 0, FindGap = AddressChecks.UntriedAddresses },
         new("no host port hides a program of its machine", "HostPortHidesProgram", AddressChecks.HostPortsHideNothing)
         { Applies = f => AddressChecks.PortTrials(f).Any(), FindGap = f => ServiceChecks.Untried(AddressChecks.PortTrials(f)) },
-        new("the volumes match the folders on the nodes", "VolumeFolderMismatch", VolumeChecks.MatchFolders, HasApi)
-        { Applies = f => f.Folders is not null, FindGap = VolumeChecks.UnreadNodes },
-        new("no pod is stuck in deletion", "PodStuckTerminating", DeletionChecks.PodsAreDeleted, HasApi),
-        new("no namespace is stuck in deletion", "NamespaceStuckTerminating", DeletionChecks.NamespacesAreDeleted, HasApi),
-    ];
-
-    private static Check[] OfSymptoms =>
-    [
-        new("a new pod starts on each node", "NewPodsDoNotStart", NodeChecks.StartPods, f => f.PodStarts is not null)
-        { FindGap = NodeChecks.UntriedNodes },
-        new("every pod that should run does", "PodNotRunning", PodChecks.PodsRun, HasApi)
-        { FindGap = f => SilentMachines(f) ?? StaleObjects(f) ?? PodChecks.UnreadyPods(f) },
-        new("no container keeps restarting", "ContainerRestarting", SymptomChecks.NoContainerRestarts, HasApi) { FindGap = StaleObjects },
-        new("no warning repeats", "WarningRepeats", SymptomChecks.NoWarningRepeats, HasApi) { FindGap = StaleObjects },
-        new("no unit or mount has failed", "MachineUnitFailed", SymptomChecks.NoUnitHasFailed)
-        { Applies = HasMachines, FindGap = SymptomChecks.UnexaminedMachines },
-        new("none of MiniKube's limits has acted", "LimitReached", SymptomChecks.NoLimitActs, f => HasApi(f) && f.Kind.CanTry(f))
-        { FindGap = SymptomChecks.UnexaminedMachines },
-    ];
-
-    private static Check[] OfRisks =>
-    [
         new("all machines run the same version", "MachineVersionSkew", MachineSetChecks.VersionsAgree)
         { Applies = HasSeveralMachines, FindGap = SilentMachines },
         new("the store has several members", "etcdSingleMember", ControlPlaneChecks.StoreIsReplicated) { FindGap = UnseenControlPlane },
@@ -137,27 +159,14 @@ public static class Examination
             Applies = IsLocal,
         },
         new("pods request CPU and memory", "PodWithoutRequests", WorkloadChecks.PodsRequestResources, HasApi),
-        new("workloads are not all in one namespace", "EverythingInOneNamespace", WorkloadChecks.UseNamespaces, HasApi),
-        new("Deployments have autoscalers", "DeploymentWithFixedReplicas", WorkloadChecks.DeploymentsAreAutoscaled, HasApi),
     ];
 
     public static IReadOnlyList<CheckResult> Of(Facts facts) =>
-        Run(Checks.Where(c => facts.Kind.Includes(c.Alert)), facts);
+        Verdict.Judge([.. Checks.Where(c => facts.Kind.Includes(c.Alert) && c.Applies?.Invoke(facts) != false).Select(c => Run(c, facts))]);
 
-    /// <summary>What does not work now, without the symptoms.</summary>
-    internal static List<Finding> ForStatus(Facts facts) =>
-    [
-        .. Run(Checks.Where(c => OfStatus.Contains(c.Alert)), facts).SelectMany(r => r.Findings)
-            .Where(f => f is { Severity: Severity.Error, IsSymptom: false }),
-    ];
-
-    private static List<CheckResult> Run(IEnumerable<Check> checks, Facts facts)
-    {
-        var results = checks.Where(c => c.Applies?.Invoke(facts) != false).Select(c => Run(c, facts)).ToList();
-        var blocked = results.Find(r => r.Findings.Any(f => f.IsBlocking))?.Check.Layer;
-        return results.ConvertAll(r =>
-            r.Check.Layer > blocked ? r with { Findings = [.. r.Findings.Select(f => f with { IsSymptom = true })] } : r);
-    }
+    /// <summary>Without a cluster, whatever would keep one from starting is a harm.</summary>
+    internal static IReadOnlyList<CheckResult> OfMachineAlone(Facts facts) =>
+        Verdict.Judge([Run(MachineIsFit with { Role = Role.Harm }, facts)]);
 
     private static CheckResult Run(Check check, Facts facts)
     {
@@ -177,6 +186,8 @@ public static class Examination
         : facts.Processes.FirstOrDefault(p => p is { Process.Kind: ProcessKind.Kubelet, IsHealthy: false }) is { } kubelet
             ? $"{kubelet.Process.Name} may not be reporting"
             : null;
+
+    private static bool HasObjects(Facts facts) => facts.Objects is not null;
 
     private static bool HasTrials(Facts facts) => facts.Trials is not null;
 

@@ -72,6 +72,9 @@ public sealed record Facts
 
     internal IKindDoctor Kind => Kinds.Of(Spec).Doctor();
 
+    /// <summary>Whether names, Services and metrics can be expected to answer.</summary>
+    internal bool CanTry => Kind.HasRealNodes && !IsFrozen && Objects is not null;
+
     internal bool IsFrozen => Problems.OfApi(Processes).Any(p => p.IsOutage);
 
     internal IReadOnlyList<CertificateFile> CertificateFiles { get; init; } = [];
@@ -100,7 +103,18 @@ public sealed record Facts
     /// <summary>Null if no pod was started.</summary>
     internal IReadOnlyList<PodStart>? PodStarts { get; init; }
 
-    internal bool HasUnhealthyKubelet(string node) => Processes.Any(p => p.Process.Name == $"kubelet-{node}" && !p.IsHealthy);
+    /// <summary>The connections between the cluster's own processes.</summary>
+    internal IReadOnlyList<TriedPath> Paths { get; init; } = [];
+
+    /// <summary>What each node has found wrong with its pods; null for a node that has not looked.</summary>
+    internal IReadOnlyDictionary<string, IReadOnlyList<PodFault>?> PodFaults { get; init; } =
+        new Dictionary<string, IReadOnlyList<PodFault>?>();
+
+    /// <summary>What findings call the place where the doctor runs.</summary>
+    internal string OwnName => Kind.OwnName(Spec);
+
+    /// <summary>The nodes that <c>mk</c> runs.</summary>
+    internal IEnumerable<string> NodeNames => Machines.Count > 0 ? Machines.Select(m => m.Name) : Plan.NodeNumbers.Select(Plan.NodeName);
 }
 
 /// <param name="Nodes">Those for which the metrics API has an item.</param>
@@ -122,12 +136,6 @@ public sealed record MachineFacts
     public IReadOnlyDictionary<string, long> Limits { get; init; } = new Dictionary<string, long>();
 
     internal Standing Standing { get; init; }
-
-    /// <summary>The node whose pods are in this machine's own network; null if there is none.</summary>
-    internal string? Node { get; init; }
-
-    /// <summary>The IPv4 addresses that have a working route of their own, as each pod of this machine does.</summary>
-    internal IReadOnlySet<string> HostRoutes { get; init; } = new HashSet<string>();
 
     /// <summary>What has happened to the machine's packages since the cluster was started.</summary>
     internal IReadOnlyList<MachineProblem> PackageChanges { get; init; } = [];

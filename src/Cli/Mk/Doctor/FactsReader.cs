@@ -21,47 +21,63 @@ internal static class FactsReader
     /// <summary>How much longer objects are waited for when the control plane is frozen: that is to be named within ten seconds.</summary>
     private static readonly TimeSpan LimitIfFrozen = TimeSpan.FromSeconds(1);
 
+    /// <summary>The same for <c>mk status</c>, when a process is not healthy.</summary>
+    private static readonly TimeSpan LimitIfUnhealthy = TimeSpan.FromSeconds(5);
+
+    /// <summary>All facts. This starts a pod on each node.</summary>
     public static async Task<Facts> ReadAsync(LocalCluster cluster, TimeProvider time, CancellationToken cancellationToken)
     {
-        var machine = cluster.Kind.Lifecycle.InspectAsync(cluster, cancellationToken);
-
-        // The routes are read before the pods, so that a pod that ends meanwhile still has its route.
-        var routes = MachineReader.HostRoutes();
+        var machine = Task.Run(() => cluster.Kind.Lifecycle.InspectAsync(cluster, cancellationToken), cancellationToken);
         var facts = await ObserveAsync(cluster, TimeSpan.Zero, isBrief: false, time, cancellationToken);
-        var podNetwork = TestPodNetworkAsync(cluster, facts.Machines, time, cancellationToken);
-        var canTry = facts.Kind.CanTry(facts);
-        var metrics = canTry && !facts.IsWorker ? ObjectReader.ReadMetricsAsync(cluster, cancellationToken) : null;
-        var starts = canTry && facts.Api is not null ? PodTrial.RunAsync(cluster, facts, time, cancellationToken) : null;
-        var seesBackups = Environment.IsPrivilegedProcess && facts.Kind.HasNewestBackups(facts);
+        var starts = facts.CanTry && facts.Api is not null ? PodTrial.RunAsync(cluster, facts, time, cancellationToken) : null;
         var otherClusters = OtherClusters.ReadAsync(cluster, facts, time, cancellationToken);
-        var trials = canTry ? await new TrialReader(cluster, facts, isBrief: false, time).ReadAsync(cancellationToken) : null;
+        facts = await TryAsync(cluster, facts, time, cancellationToken);
+
+        var seesBackups = Environment.IsPrivilegedProcess && facts.Kind.HasNewestBackups(facts);
         var backups = seesBackups ? OwnBackups.Read(cluster.Paths.Backups, await otherClusters) : null;
         return facts with
         {
-            Trials = trials,
-            Metrics = metrics is null ? null : await metrics,
             PodStarts = starts is null ? null : await starts,
-            PodNetwork = await podNetwork,
             CpuLimits = MachineReader.CpuLimits(facts.Processes),
             ProvenBackup = backups?.LastProven,
             UploadFailure = backups?.UploadFailure,
-            Folders = facts.Kind.ReadVolumeFolders(cluster, facts),
             AreBackupsHidden = !seesBackups,
             OtherClusters = await otherClusters,
-            Machine = facts.Machine with { Problems = await machine, HostRoutes = routes },
+            Machine = facts.Machine with { Problems = await machine },
         };
     }
 
-    /// <summary>What <see cref="Examination.ForStatus"/> needs. A trial that fails takes seconds, so there are trials only if all else
-    /// looks healthy.</summary>
+    /// <summary>The facts that show harms, for <c>mk status</c> and <c>mk watch</c>. This changes no object of the cluster.</summary>
     /// <param name="sample">How long to measure the CPU usage.</param>
-    public static async Task<Facts> ReadForStatusAsync(LocalCluster cluster, TimeSpan sample, TimeProvider time,
-        CancellationToken cancellationToken)
+    public static async Task<Facts> ReadHarmsAsync(LocalCluster cluster, TimeSpan sample, TimeProvider time,
+        CancellationToken cancellationToken) =>
+        await TryAsync(cluster, await ObserveAsync(cluster, sample, isBrief: true, time, cancellationToken), time, cancellationToken);
+
+    /// <summary>Tries all paths and has each machine examine itself, all at once, so that the waits for what fails do not add up.</summary>
+    private static async Task<Facts> TryAsync(LocalCluster cluster, Facts facts, TimeProvider time, CancellationToken cancellationToken)
     {
-        var facts = await ObserveAsync(cluster, sample, isBrief: true, time, cancellationToken);
-        return facts.Objects is not null && facts.Processes.All(p => p.IsHealthy) && Examination.ForStatus(facts).Count == 0
-            ? facts with { Trials = await new TrialReader(cluster, facts, isBrief: true, time).ReadAsync(cancellationToken) }
-            : facts;
+        if (!facts.Kind.HasRealNodes) return facts;
+
+        var reader = new TrialReader(cluster, facts, time);
+        var podNetwork = TestPodNetworkAsync(cluster, facts.Machines, time, cancellationToken);
+        var paths = reader.ReadPathsAsync(cancellationToken);
+        var reports = ReadCheckupsAsync(cluster, facts.Machines, time, cancellationToken);
+        var limits = ReadLimitsAsync(cluster, facts, time, cancellationToken);
+        var metrics = facts.CanTry && !facts.IsWorker ? ObjectReader.ReadMetricsAsync(cluster, cancellationToken) : null;
+        var trials = facts.CanTry ? await reader.ReadAsync(cancellationToken) : null;
+        var checkups = await reports;
+        var ofLocalNodes = facts.Machines.Count == 0 ? PodInspection.Read() : null;
+        return facts with
+        {
+            Trials = trials,
+            Paths = await paths,
+            PodNetwork = await podNetwork,
+            Checkups = checkups,
+            PodFaults = facts.NodeNames.Distinct().ToDictionary(node => node, n => checkups.GetValueOrDefault(n)?.Pods ?? ofLocalNodes),
+            Limits = await limits,
+            Metrics = metrics is null ? null : await metrics,
+            Folders = facts.Kind.ReadVolumeFolders(cluster, facts),
+        };
     }
 
     private static async Task<Facts> ObserveAsync(LocalCluster cluster, TimeSpan sample, bool isBrief, TimeProvider time,
@@ -70,15 +86,16 @@ internal static class FactsReader
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Limit);
         var reading = ObjectReader.ReadAsync(cluster, isBrief, deadline.Token);
+        var files = Task.Run(() => CertificateFiles.Read(cluster.Paths), cancellationToken);
         var standing = cluster.Kind.Lifecycle.IdentifyAsync(cluster.Spec, cluster.Paths, cancellationToken);
         var survey = await cluster.Kind.Doctor().SurveyAsync(cluster, sample, time, cancellationToken);
         var processes = survey?.Processes ?? await cluster.Monitor.ReadStatusAsync(sample, cancellationToken);
-        var isHurried = Problems.OfApi(processes).Any(p => p.IsOutage) || (isBrief && processes.Any(p => !p.IsHealthy));
-        if (isHurried) deadline.CancelAfter(LimitIfFrozen);
-        var checkups = ReadCheckupsAsync(cluster, survey?.Machines ?? [], time, cancellationToken);
+        var isFrozen = Problems.OfApi(processes).Any(p => p.IsOutage);
+        var isHurried = isFrozen || (isBrief && processes.Any(p => !p.IsHealthy));
+        if (isHurried) deadline.CancelAfter(isFrozen ? LimitIfFrozen : LimitIfUnhealthy);
         var (objects, failure) = await reading;
-        var certificates = CertificateFiles.Read(cluster.Paths);
-        var facts = new Facts
+        var certificates = await files;
+        return new Facts
         {
             Kinds = new KindTable(cluster.Kind),
             Now = time.GetUtcNow(),
@@ -99,7 +116,6 @@ internal static class FactsReader
             ControlPlane = Advice.List(ControlPlaneList.Load(cluster.Paths).Machines.Select(m => $"{m.Name} ({m.Address})")),
             Unfinished = MachineFolder.IsJoining(cluster.Paths) ? null : UnfinishedChange.Describe(cluster.Paths),
         };
-        return facts with { Limits = await ReadLimitsAsync(cluster, facts, time, cancellationToken), Checkups = await checkups };
     }
 
     private static async Task<Dictionary<string, Checkup?>> ReadCheckupsAsync(LocalCluster cluster, IReadOnlyList<MachineStatus> machines,
@@ -111,8 +127,12 @@ internal static class FactsReader
 
         async Task<Checkup?> ReadAsync(MachineStatus machine)
         {
-            if (machine.IsLocal) return await reader.ReadAsync(cancellationToken);
-            return machine.Failure.Length == 0 ? await reader.AskAsync(machine.Machine, cancellationToken) : null;
+            if (machine.Failure.Length > 0) return null;
+
+            // The agent is root, so it sees more of this machine than an ordinary user does.
+            var asksAgent = !machine.IsLocal || !Environment.IsPrivilegedProcess;
+            var answer = asksAgent ? await reader.AskAsync(machine.Machine, cancellationToken) : null;
+            return answer ?? (machine.IsLocal ? await reader.ReadAsync(cancellationToken) : null);
         }
     }
 
@@ -120,7 +140,7 @@ internal static class FactsReader
     private static async Task<IReadOnlyList<ReachedLimit>> ReadLimitsAsync(LocalCluster cluster, Facts facts, TimeProvider time,
         CancellationToken cancellationToken)
     {
-        if (facts.Api is null || !facts.Kind.CanTry(facts)) return [];
+        if (facts.Api is null || !facts.CanTry) return [];
 
         var own = facts.Machines.Count == 0 ? new CheckupReader(cluster, time).ReadLimitsAsync(cancellationToken) : null;
         return [.. await LimitReader.ReadAsync(cluster, facts, cancellationToken), .. own is null ? [] : await own];

@@ -1,8 +1,11 @@
+using MiniKube.Machinery.Cluster.Status;
+
 namespace MiniKube.Cli.Mk.Doctor;
 
+/// <summary>How a finding is shown. Only the <see cref="Verdict"/> assigns it.</summary>
 public enum Severity
 {
-    /// <summary>Something does not work now.</summary>
+    /// <summary>A harm, or the cause of one.</summary>
     Error,
 
     /// <summary>Something will fail, or be lost, when the next thing goes wrong.</summary>
@@ -12,29 +15,48 @@ public enum Severity
     Note,
 }
 
+/// <summary>What a finding contributes to the verdict.</summary>
+internal enum Role
+{
+    /// <summary>A user suffers from it now, or the cluster has lost its redundancy.</summary>
+    Harm,
+
+    /// <summary>It can explain a harm. While it explains none, it is a risk.</summary>
+    Cause,
+
+    /// <summary>It explains nothing, and is shown as a warning.</summary>
+    Risk,
+
+    /// <summary>It explains nothing, and is shown as a note.</summary>
+    Remark,
+}
+
 /// <param name="Title">What is wrong, with its numbers.</param>
 /// <param name="Why">What follows from it.</param>
 /// <param name="Fix">The command that fixes it, or what to change.</param>
-public sealed record Finding(Severity Severity, string Title, string Why, string Fix)
+public sealed record Finding(string Title, string Why, string Fix)
 {
+    public Severity Severity { get; internal init; }
+
     /// <summary>How many findings this one stands for in the metrics.</summary>
     public int Count { get; init; } = 1;
 
-    /// <summary>Whether the fixes of all later <see cref="Check.Layer"/>s are wrong or cannot work until this is fixed.</summary>
-    internal bool IsBlocking { get; init; }
+    /// <summary>Null for that of its check.</summary>
+    internal Role? Role { get; init; }
 
-    /// <summary>Whether another finding has to be fixed first. It is then listed last, and without its fix.</summary>
+    /// <summary>Null for that of its check.</summary>
+    internal Part? Part { get; init; }
+
+    /// <summary>The nodes on which it was found; empty if it concerns the whole cluster.</summary>
+    internal IReadOnlyList<string> Places { get; init; } = [];
+
+    /// <summary>The connections that fail, if it is about those between its places.</summary>
+    internal IReadOnlyList<BrokenPath> Paths { get; init; } = [];
+
+    /// <summary>Whether another finding has to be fixed first. It is then shown without its fix.</summary>
     internal bool IsSymptom { get; init; }
-}
 
-/// <summary>What a check is about. Each layer needs the earlier ones.</summary>
-internal enum Layer
-{
-    Machine,
-    Membership,
-    Files,
-    Processes,
-    Objects,
+    internal Finding At(params IEnumerable<string?> nodes) => this with { Places = [.. nodes.Select(node => node ?? "").Distinct()] };
 }
 
 /// <summary>A question that the doctor asks.</summary>
@@ -47,10 +69,9 @@ public sealed record Check(string Name, string Alert, Func<Facts, IEnumerable<Fi
     /// <summary>Whether the question makes sense for this kind of cluster; null if it always does. Otherwise it is not shown.</summary>
     public Func<Facts, bool>? Applies { get; init; }
 
-    internal Layer Layer { get; init; }
+    internal Role Role { get; init; }
 
-    /// <summary>Whether it looks at effects, whatever their cause. Its findings end the report.</summary>
-    internal bool IsUnexplained { get; init; }
+    internal Part Part { get; init; } = Part.Upkeep;
 
     /// <summary>Which part could not be checked; null if all was. Asked if there are no findings, and then the check has not passed.
     /// </summary>

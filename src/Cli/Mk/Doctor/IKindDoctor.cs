@@ -39,11 +39,8 @@ internal interface IKindDoctor
     /// <summary>Whether the store writes its backups to this state folder at present.</summary>
     bool HasNewestBackups(Facts facts);
 
-    /// <summary>Whether names, Services and metrics can be expected to answer.</summary>
-    bool CanTry(Facts facts);
-
-    /// <summary>Starts the trials of each node.</summary>
-    IEnumerable<Task<List<TrialResult>>> TryOnNodes(TrialReader reader, Facts facts, CancellationToken cancellationToken);
+    /// <summary>Whether nodes have networks, processes and disks of their own.</summary>
+    bool HasRealNodes { get; }
 
     /// <summary>Whether the check with this alert applies.</summary>
     bool Includes(string alert);

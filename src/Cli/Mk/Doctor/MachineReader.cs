@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -28,16 +27,6 @@ internal static class MachineReader
         .Select(p => (p.Process.Name, Limit: CpuLimit.Of(p.Pid!.Value, TryRead)))
         .Where(p => p.Limit is not null)
         .ToDictionary(p => p.Name, p => p.Limit!);
-
-    /// <summary>The destinations of the routes to single IPv4 addresses. Such a route stays when its link goes down.</summary>
-    public static HashSet<string> HostRoutes() =>
-    [
-        .. from line in (TryRead("/proc/net/route") ?? "").Split('\n')
-           let fields = line.Split('\t')
-           where fields.Length > 7 && fields[7] == "FFFFFFFF"
-           where TryRead($"/sys/class/net/{fields[0]}/operstate")?.Trim() is not ("down" or "lowerlayerdown")
-           select new IPAddress(long.Parse(fields[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture)).ToString(),
-    ];
 
     private static string? TryRead(string file)
     {

@@ -27,7 +27,7 @@ internal sealed class ObjectReader(KubeClient client, CancellationToken deadline
     private static readonly TimeSpan MetricsLimit = TimeSpan.FromSeconds(15);
 
     /// <summary>A worker reads what its proxy and its kubelet may.</summary>
-    /// <param name="isBrief">Whether only the workloads and their symptoms are of interest.</param>
+    /// <param name="isBrief">Whether the objects that show only risks are left out.</param>
     /// <returns>Neither facts nor a failure if the deadline has passed.</returns>
     public static async Task<(ApiFacts? Facts, string? Failure)> ReadAsync(LocalCluster cluster, bool isBrief,
         CancellationToken cancellationToken)
@@ -38,16 +38,12 @@ internal sealed class ObjectReader(KubeClient client, CancellationToken deadline
             await using var client =
                 worker is null ? cluster.Connect() : KubeClient.FromKubeConfig(cluster.Paths.Kubeconfig($"proxy-{worker}"));
             var reader = new ObjectReader(client, cancellationToken);
-            var facts = await reader.ReadNetworkAsync();
-            if (worker is not null)
-            {
-                await using var node = cluster.ConnectAsNode();
-                var pods = await new ObjectReader(node, cancellationToken).ListAsync<Pod>($"spec.nodeName={worker}");
-                return (facts with { Pods = pods }, "");
-            }
+            if (worker is null) return (await reader.ReadClusterAsync(isBrief), "");
 
-            facts = await reader.AddPodsAsync(facts);
-            return (isBrief ? facts : await reader.AddRestAsync(facts), "");
+            await using var node = cluster.ConnectAsNode();
+            var facts = await reader.ReadNetworkAsync();
+            var pods = await new ObjectReader(node, cancellationToken).ListAsync<Pod>($"spec.nodeName={worker}");
+            return (facts with { Pods = pods }, "");
         }
         catch (Exception e) when (IsFailure(e))
         {
@@ -76,46 +72,63 @@ internal sealed class ObjectReader(KubeClient client, CancellationToken deadline
     public static bool IsFailure(Exception error) => error is StatusException or HttpRequestException or IOException
         or OperationCanceledException or KubeConfigException or CryptographicException or UnauthorizedAccessException or ArgumentException;
 
-    private async Task<ApiFacts> ReadNetworkAsync() => new()
+    private async Task<ApiFacts> ReadNetworkAsync()
     {
-        Nodes = await ListAsync<Node>(),
-        Services = await ListAsync<Service>(),
-        EndpointSlices = await ListAsync<EndpointSlice>(),
-        NetworkPolicies = await ListAsync<NetworkPolicy>(),
-    };
+        var nodes = ListAsync<Node>();
+        var services = ListAsync<Service>();
+        var slices = ListAsync<EndpointSlice>();
+        var policies = ListAsync<NetworkPolicy>();
+        return new() { Nodes = await nodes, Services = await services, EndpointSlices = await slices, NetworkPolicies = await policies };
+    }
 
-    private async Task<ApiFacts> AddPodsAsync(ApiFacts facts) => facts with
+    /// <summary>All lists are requested at once.</summary>
+    private async Task<ApiFacts> ReadClusterAsync(bool isBrief)
     {
-        Namespaces = await ListAsync<Namespace>(),
-        Pods = await ListAsync<Pod>(),
-        Deployments = await ListAsync<Deployment>(),
-        DaemonSets = await ListAsync<DaemonSet>(),
-        StatefulSets = await ListAsync<StatefulSet>(),
-        ReplicaSets = await ListAsync<ReplicaSet>(),
-        Jobs = await ListAsync<Job>(),
-        Volumes = await ListAsync<PersistentVolume>(),
-        Warnings = await ListAsync<Event>("type=Warning"),
-    };
+        var network = ReadNetworkAsync();
+        var namespaces = ListAsync<Namespace>();
+        var pods = ListAsync<Pod>();
+        var deployments = ListAsync<Deployment>();
+        var daemonSets = ListAsync<DaemonSet>();
+        var statefulSets = ListAsync<StatefulSet>();
+        var replicaSets = ListAsync<ReplicaSet>();
+        var jobs = ListAsync<Job>();
+        var volumes = ListAsync<PersistentVolume>();
+        var warnings = ListAsync<Event>("type=Warning");
+        var ingresses = ListAsync<Ingress>();
+        var ingressClasses = ListAsync<IngressClass>();
+        var definitions = ListAsync<CustomResourceDefinition>();
+        var mutating = ListAsync<MutatingWebhookConfiguration>();
+        var validating = ListAsync<ValidatingWebhookConfiguration>();
+        var metricsText = GetAsync("/metrics", "text/plain");
+        var configMaps = isBrief ? null : ListAsync<ConfigMap>();
+        var bindings = isBrief ? null : ListAsync<ClusterRoleBinding>();
+        var autoscalers = isBrief ? null : ListAsync<HorizontalPodAutoscaler>();
 
-    private async Task<ApiFacts> AddRestAsync(ApiFacts facts)
-    {
-        var metrics = new MetricsText(Encoding.UTF8.GetString(await GetAsync("/metrics", "text/plain")));
-        var definitions = await ListAsync<CustomResourceDefinition>();
+        var facts = await network;
+        var metrics = new MetricsText(Encoding.UTF8.GetString(await metricsText));
+        var hasGateways = (await definitions).Any(d => d.Name == "gateways.gateway.networking.k8s.io");
+        var webhooks = WebhookProbe.Required(await mutating, await validating, await definitions);
         return facts with
         {
+            Namespaces = await namespaces,
+            Pods = await pods,
+            Deployments = await deployments,
+            DaemonSets = await daemonSets,
+            StatefulSets = await statefulSets,
+            ReplicaSets = await replicaSets,
+            Jobs = await jobs,
+            Volumes = await volumes,
+            Warnings = await warnings,
+            FailedKills = [.. (await warnings).Where(e => e.Reason == "FailedKillPod")],
+            Ingresses = await ingresses,
+            IngressClasses = await ingressClasses,
+            GatewayAddresses = hasGateways ? await ReadGatewaysAsync() : [],
+            UnreachableWebhooks = await WebhookProbe.FindUnreachableAsync(webhooks, facts.Services, facts.EndpointSlices, deadline),
             UnencryptedSecrets = (int)(metrics.Sum("mk_apiserver_unencrypted_secrets") ?? 0),
             UndecryptableObjects = (int)(metrics.Sum("mk_apiserver_undecryptable_objects") ?? 0),
-            FailedKills = [.. facts.Warnings.Where(e => e.Reason == "FailedKillPod")],
-            ConfigMaps = await ListAsync<ConfigMap>(),
-            ClusterRoleBindings = await ListAsync<ClusterRoleBinding>(),
-            Autoscalers = await ListAsync<HorizontalPodAutoscaler>(),
-            Ingresses = await ListAsync<Ingress>(),
-            IngressClasses = await ListAsync<IngressClass>(),
-            GatewayAddresses = definitions.Any(d => d.Name == "gateways.gateway.networking.k8s.io") ? await ReadGatewaysAsync() : [],
-            UnreachableWebhooks = await WebhookProbe.FindUnreachableAsync(
-                WebhookProbe.Required(await ListAsync<MutatingWebhookConfiguration>(), await ListAsync<ValidatingWebhookConfiguration>(),
-                    definitions),
-                facts.Services, facts.EndpointSlices, deadline),
+            ConfigMaps = configMaps is null ? [] : await configMaps,
+            ClusterRoleBindings = bindings is null ? [] : await bindings,
+            Autoscalers = autoscalers is null ? [] : await autoscalers,
         };
     }
 

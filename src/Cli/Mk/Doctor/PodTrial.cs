@@ -20,7 +20,7 @@ internal sealed class PodTrial(KubeClient client, TimeProvider time)
 
     private const string NamePrefix = "mk-doctor-";
 
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A kubelet tries again after a warning, so it gets this long to succeed.</summary>
     private static readonly TimeSpan LimitAfterWarning = TimeSpan.FromSeconds(10);

@@ -63,7 +63,7 @@ internal static class PublishedAddresses
     ];
 
     /// <summary>The gateway keeps its load balancer while it has nothing to serve, and therefore no pods.</summary>
-    private static bool IsOfIdleGateway(Service service, ApiFacts api) =>
+    public static bool IsOfIdleGateway(Service service, ApiFacts api) =>
         service.Namespace == AddonPods.Namespace && service.Name == AddonPods.Gateway.Name
         && !api.Pods.Any(pod => pod.IsActive && AddonPods.Gateway.Includes(pod));
 

@@ -1,5 +1,3 @@
-using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation.Trials;
 using MiniKube.Machinery.Cluster.Processes;
@@ -15,48 +13,51 @@ internal sealed record TrialResult(string Node, Trial Trial, string? Failure, st
     public bool HasFailed => Failure is { Length: > 0 };
 }
 
-/// <summary>Has every node try what its pods and the cluster's clients need.</summary>
-/// <param name="facts">With the objects.</param>
-/// <param name="isBrief">Whether only a name and a Service are tried.</param>
-internal sealed class TrialReader(LocalCluster cluster, Facts facts, bool isBrief, TimeProvider time)
+/// <summary>Has each trial run where it belongs: by the agent of a machine, or in the network of a local node.</summary>
+internal sealed class TrialReader(LocalCluster cluster, Facts facts, TimeProvider time)
 {
     private readonly TrialRunner _runner = new(cluster, time);
-    private readonly List<Trial> _published = isBrief ? [] : [.. PublishedAddresses.Of(facts).Select(a => a.Trial).OfType<Trial>()];
 
+    /// <summary>Tries what pods and the cluster's clients need. The facts must have the objects.</summary>
     public async Task<IReadOnlyList<TrialResult>> ReadAsync(CancellationToken cancellationToken)
     {
-        var nodes = Task.WhenAll(facts.Kind.TryOnNodes(this, facts, cancellationToken));
-        List<Trial> own = [.. _published, .. isBrief ? [] : Trial.OfOwnNameServers()];
-        var here = await _runner.RunAsync(own, null, cancellationToken);
-        return [.. Results(facts.Kind.OwnName(facts.Spec), own, here), .. (await nodes).SelectMany(node => node)];
+        List<Trial> own = [.. TrialPlan.Published(facts), .. Trial.OfOwnNameServers()];
+        var here = RunHereAsync(own, cancellationToken);
+        var nodes = await Task.WhenAll(facts.NodeNames.Select(node => RunOnAsync(node, TrialPlan.Of(facts, node), cancellationToken)));
+        return [.. await here, .. nodes.SelectMany(results => results)];
     }
 
-    /// <summary>Names and Services are tried in the network of an add-on's pod, or in that of the node if no such pod runs there.</summary>
-    internal static List<Trial> Plan(Facts facts, string node)
+    /// <summary>Tries the connections between the cluster's own processes, which needs no API.</summary>
+    public async Task<IReadOnlyList<TriedPath>> ReadPathsAsync(CancellationToken cancellationToken)
     {
-        var api = facts.Objects!;
-        var pod = api.Pods.Where(p => p.Spec?.NodeName == node && p.IsActive && p.IsReady && AddonPods.All.Any(a => a.Includes(p)))
-            .OrderByDescending(AddonPods.Storage.Includes).FirstOrDefault(p => !api.IsIsolated(p, "Egress"))?.Uid;
-        var service = Trial.OfService(facts.Spec);
-        Trial[] trials = [Trial.OfDns(facts.Spec) with { Pod = pod }, service with { Pod = pod }, service];
-        return [.. trials.Distinct()];
+        var nodes = await Task.WhenAll(PathPlan.Of(facts).GroupBy(path => path.FromNode).Select(async paths =>
+        {
+            List<Trial> trials = [.. paths.Select(path => path.Trial).Distinct()];
+            var results = paths.Key == facts.OwnName
+                ? await RunHereAsync(trials, cancellationToken)
+                : await RunOnAsync(paths.Key, trials, cancellationToken);
+            return paths.Join(results, path => path.Trial, result => result.Trial, (path, result) => new TriedPath(path, result));
+        }));
+        return [.. nodes.SelectMany(paths => paths)];
     }
 
-    public async Task<List<TrialResult>> OnNodeAsync(int number, CancellationToken cancellationToken)
+    private async Task<List<TrialResult>> RunHereAsync(List<Trial> trials, CancellationToken cancellationToken) =>
+        Results(facts.OwnName, trials, await _runner.RunAsync(trials, null, cancellationToken));
+
+    private async Task<List<TrialResult>> RunOnAsync(string node, List<Trial> trials, CancellationToken cancellationToken)
     {
-        var node = cluster.Plan.NodeName(number);
-        List<Trial> trials = [.. PlanFor(node), .. _published];
+        if (facts.Machines.FirstOrDefault(m => m.Name == node) is { } machine)
+            return await RunOnMachineAsync(machine, trials, cancellationToken);
         if (!Environment.IsPrivilegedProcess) return Results(node, trials, [], "that needs sudo");
-        return facts.Processes.FirstOrDefault(p => p.Process.Node == number && p.Process.Kind == ProcessKind.Kubelet)?.Pid is { } pid
+
+        var kubelet = facts.Processes.FirstOrDefault(p => p.Process.Kind == ProcessKind.Kubelet && facts.PlaceOf(p) == node);
+        return kubelet?.Pid is { } pid
             ? Results(node, trials, await _runner.RunAsync(trials, pid, cancellationToken))
             : Results(node, trials, [], "the kubelet is not running");
     }
 
-    public async Task<List<TrialResult>> OnMachineAsync(MachineStatus machine, CancellationToken cancellationToken)
+    private async Task<List<TrialResult>> RunOnMachineAsync(MachineStatus machine, List<Trial> trials, CancellationToken cancellationToken)
     {
-        var hostPorts = facts.Objects!.Pods.Where(p => !isBrief && Checks.AddressChecks.RedirectsPorts(p, machine.Name))
-            .SelectMany(Backends.HostPorts).Distinct().Select(port => new Trial(TrialKind.FreePort, machine.Machine.Address, port));
-        List<Trial> trials = [.. PlanFor(machine.Name), .. hostPorts, .. machine.IsLocal ? [] : _published];
         if (machine.Failure.Length > 0) return Results(machine.Name, trials, [], "the agent does not respond");
         try
         {
@@ -70,13 +71,9 @@ internal sealed class TrialReader(LocalCluster cluster, Facts facts, bool isBrie
         }
     }
 
-    /// <summary>A name outside the cluster is tried from the same place as one inside.</summary>
-    private List<Trial> PlanFor(string node)
-    {
-        var trials = Plan(facts, node);
-        return isBrief ? trials : [.. trials, Trial.OfUpstream(facts.Spec) with { Pod = trials[0].Pod }];
-    }
-
     private static List<TrialResult> Results(string node, List<Trial> trials, string?[] outcomes, string? obstacle = null) =>
-        [.. trials.Select((trial, i) => new TrialResult(node, trial, outcomes.ElementAtOrDefault(i), obstacle))];
+    [
+        .. trials.Select((trial, i) => new TrialResult(node, trial, outcomes.ElementAtOrDefault(i),
+            i < Trial.MaxPerNode ? obstacle : $"only a sample of {Trial.MaxPerNode} connections is tried there")),
+    ];
 }

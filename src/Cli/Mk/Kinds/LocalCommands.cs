@@ -28,7 +28,7 @@ internal class LocalCommands : IKindCommands
     public virtual async Task<(string Text, bool IsHealthy)> ReadStatusAsync(LocalCluster cluster, TimeSpan sample, bool allNodes,
         TimeProvider time, CancellationToken cancellationToken)
     {
-        var facts = await FactsReader.ReadForStatusAsync(cluster, sample, time, cancellationToken);
+        var facts = await FactsReader.ReadHarmsAsync(cluster, sample, time, cancellationToken);
         return StatusCommand.Describe(facts, MysteryState.IsUnsolved(cluster.Paths));
     }
 

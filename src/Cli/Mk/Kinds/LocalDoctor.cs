@@ -38,10 +38,7 @@ internal class LocalDoctor : IKindDoctor
 
     public virtual bool HasNewestBackups(Facts facts) => true;
 
-    public virtual bool CanTry(Facts facts) => facts is { IsFrozen: false, Objects: not null };
-
-    public virtual IEnumerable<Task<List<TrialResult>>> TryOnNodes(TrialReader reader, Facts facts, CancellationToken cancellationToken) =>
-        facts.Plan.NodeNumbers.Select(node => reader.OnNodeAsync(node, cancellationToken));
+    public virtual bool HasRealNodes => true;
 
     public virtual bool Includes(string alert) => true;
 

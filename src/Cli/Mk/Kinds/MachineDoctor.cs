@@ -22,7 +22,7 @@ internal sealed class MachineDoctor : LocalDoctor
 
     /// <summary>The units of systemd set their own limit of open files.</summary>
     public override MachineFacts ReadMachine(ClusterSpec spec) =>
-        MachineReader.Read(includesOpenFiles: !spec.RequireMachine().HasSystemd) with { Node = spec.RequireMachine().Name };
+        MachineReader.Read(includesOpenFiles: !spec.RequireMachine().HasSystemd);
 
     public override FolderFacts? ReadVolumeFolders(LocalCluster cluster, Facts facts)
     {
@@ -36,9 +36,6 @@ internal sealed class MachineDoctor : LocalDoctor
     /// <summary>Each machine has its own folder of backups, and only the leader writes to its one.</summary>
     public override bool HasNewestBackups(Facts facts) =>
         facts.Processes.Any(p => p is { Process.Kind: ProcessKind.Store, IsLeader: true, IsRemote: false });
-
-    public override IEnumerable<Task<List<TrialResult>>> TryOnNodes(TrialReader reader, Facts facts, CancellationToken cancellationToken) =>
-        facts.Machines.Select(machine => reader.OnMachineAsync(machine, cancellationToken));
 
     public override string ReplicaFix(ProcessKind process, Facts facts) =>
         process == ProcessKind.Store ? $"{facts.OnControlPlane()}{MachineSetChecks.JoinControlPlane} two more machines"

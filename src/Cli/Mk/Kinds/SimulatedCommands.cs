@@ -1,5 +1,6 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Simulated;
+using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Network;
@@ -32,9 +33,10 @@ internal sealed class SimulatedCommands : LocalCommands
     public override async Task<(string Text, bool IsHealthy)> ReadStatusAsync(LocalCluster cluster, TimeSpan sample, bool allNodes,
         TimeProvider time, CancellationToken cancellationToken)
     {
-        var processes = await cluster.Monitor.ReadStatusAsync(sample, cancellationToken);
-        var tables = StatusTable.Full(processes) + StatusCommand.Tenancy(cluster.Spec);
-        return (tables + SimulatedTables.Text(cluster.Paths, processes, allNodes), processes.All(p => p.IsHealthy));
+        var facts = await FactsReader.ReadHarmsAsync(cluster, sample, time, cancellationToken);
+        var tables = StatusTable.Full(facts.Processes) + StatusCommand.Tenancy(cluster.Spec);
+        var harms = StatusCommand.Harms(facts, hidesReasons: false);
+        return (tables + SimulatedTables.Text(cluster.Paths, facts.Processes, allNodes) + harms, harms.Length == 0);
     }
 
     public override Task RenewContextAsync(ClusterPaths paths, Progress progress, CancellationToken cancellationToken) =>

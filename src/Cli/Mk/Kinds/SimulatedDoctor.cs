@@ -12,7 +12,7 @@ internal sealed class SimulatedDoctor : LocalDoctor
     [
         "ControlPlaneFrozen", "TargetDown", "WebhookUnreachable", "PodNotRunning", "PodStuckTerminating", "NamespaceStuckTerminating",
         "KubeClientCertificateExpiration", "DefaultAccountIsAdmin", "PasswordInConfigMap", "ClockOutsideCertificates",
-        "CertificateDamaged", "ContainerRestarting", "WarningRepeats",
+        "CertificateDamaged", "ContainerRestarting", "WarningRepeats", "ServiceWithoutPods",
     ];
 
     public override string KubeletLog(string node) => SimulatedLayout.Host;
@@ -21,7 +21,7 @@ internal sealed class SimulatedDoctor : LocalDoctor
 
     public override FolderFacts? ReadVolumeFolders(LocalCluster cluster, Facts facts) => null;
 
-    public override bool CanTry(Facts facts) => false;
+    public override bool HasRealNodes => false;
 
     public override bool Includes(string alert) => Alerts.Contains(alert);
 }

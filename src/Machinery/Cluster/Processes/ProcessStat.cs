@@ -8,6 +8,8 @@ public sealed record ProcessStat(int Pid, char State, int ParentPid, long CpuTic
     /// <summary>Clock ticks per second (USER_HZ), which is 100 on every Linux that this runs on.</summary>
     public const int TicksPerSecond = 100;
 
+    internal bool HasTerminal { get; init; }
+
     public bool IsAlive => State is not ('Z' or 'X');
 
     public bool IsPaused => State is 'T' or 't';
@@ -20,7 +22,8 @@ public sealed record ProcessStat(int Pid, char State, int ParentPid, long CpuTic
             var text = File.ReadAllText($"/proc/{pid}/stat");
             var fields = text[(text.LastIndexOf(')') + 2)..].Split(' ');
             return new ProcessStat(pid, fields[0][0], Number(fields[1]), Long(fields[11]) + Long(fields[12]), Long(fields[19]),
-                Long(fields[21]) * Environment.SystemPageSize);
+                Long(fields[21]) * Environment.SystemPageSize)
+            { HasTerminal = fields[4] != "0" };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -39,7 +39,13 @@ public sealed record Problem(string Title, string Fails, string Works, string Re
 
     /// <summary>When it was caused, if that is known; otherwise when it was first seen.</summary>
     public DateTimeOffset Since { get; init; }
+
+    /// <summary>The connections that were tried, and have failed.</summary>
+    public IReadOnlyList<BrokenPath> Paths { get; init; } = [];
 }
+
+/// <summary>A connection that fails. Each end is the name of a process or a node.</summary>
+public sealed record BrokenPath(string From, string To);
 
 public enum ChangeKind
 {

@@ -10,7 +10,7 @@ using MiniKube.Machinery.Cluster.Status;
 namespace MiniKube.Node.Agent.Reporting;
 
 /// <summary>Answers the requests of one connection, until that is closed or idle.</summary>
-/// <param name="isAdministrator">As in Kubernetes, a node does not learn the volumes of other nodes.</param>
+/// <param name="isAdministrator">As in Kubernetes, a node does not learn the pods and volumes of other nodes.</param>
 internal sealed class ReportSession(AgentChannel channel, LocalCluster cluster, SharedProbe probe, bool isAdministrator, TimeProvider time)
 {
     private const double MaxSampleSeconds = 5;
@@ -74,7 +74,8 @@ internal sealed class ReportSession(AgentChannel channel, LocalCluster cluster, 
                 var outcomes = await new TrialRunner(cluster, time).AnswerAsync(request.Trials ?? [], cancellationToken);
                 return new AgentReply { Outcomes = outcomes };
             case AgentRequest.Examine:
-                return new AgentReply { Checkup = await new CheckupReader(cluster, time).ReadAsync(cancellationToken) };
+                var checkup = await new CheckupReader(cluster, time).ReadAsync(cancellationToken);
+                return new AgentReply { Checkup = isAdministrator ? checkup : checkup with { Pods = null } };
             case AgentRequest.Probe:
                 return await ProbeAsync(request.Targets ?? [], cancellationToken);
             default:

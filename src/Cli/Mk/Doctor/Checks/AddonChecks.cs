@@ -11,7 +11,7 @@ internal static class AddonChecks
     public static IEnumerable<Finding> AddonsRun(Facts facts) => AddonPods.All.Select(addon => FailureOf(addon, facts)).OfType<Finding>();
 
     /// <summary>Null if the add-on works, or has been removed with its Service. DNS is needed unless it is disabled.</summary>
-    public static Finding? FailureOf(AddonPods addon, Facts facts)
+    private static Finding? FailureOf(AddonPods addon, Facts facts)
     {
         var api = facts.Objects!;
         var title = $"the add-on {addon.Title} is not healthy";
@@ -23,17 +23,18 @@ internal static class AddonChecks
             var failure = PodChecks.FailureOf(pod, facts.Now);
             if (failure is null && !PodChecks.IsPastStart(pod, facts.Now))
             {
-                return new Finding(Severity.Error, $"{title}: {Place(pod)} is still starting", addon.Loss + api.LastWarning(pod),
-                    $"wait a minute, or see {facts.OnControlPlane()}`{PodChecks.Inspection(pod, null)}`");
+                return new Finding($"{title}: {Place(pod)} is still starting", addon.Loss + api.LastWarning(pod),
+                    $"wait a minute, or see {facts.OnControlPlane()}`{PodChecks.Inspection(pod, null)}`").At(pod.Spec?.NodeName);
             }
 
-            return new Finding(Severity.Error, $"{title}: {Advice.List(unready.Select(Place))} ({failure ?? "not ready"})",
+            return new Finding($"{title}: {Advice.List(unready.Select(Place))} ({failure ?? "not ready"})",
                 addon.Loss + api.LastWarning(pod),
                 $"{facts.OnControlPlane()}{PodChecks.Inspection(pod, failure)}" + (facts.Spec.IsDisabled(addon.Part) ? ""
-                    : $"; to restore its image and settings: {facts.On(pod.Spec?.NodeName ?? "")}mk up"));
+                    : $"; to restore its image and settings: {facts.On(pod.Spec?.NodeName ?? "")}mk up"))
+                .At(unready.Select(p => p.Spec?.NodeName));
         }
 
-        return !isDead ? null : new Finding(Severity.Error, $"{title}: no pod serves it", addon.Loss,
+        return !isDead ? null : new Finding($"{title}: no pod serves it", addon.Loss,
             pods.Count > 0 && unready.Count == 0 && !pods.Exists(p => p.IsReady)
                 ? $"bring {Advice.List(pods.Select(p => p.Spec?.NodeName ?? ""))} back"
                 : facts.Spec.IsDisabled(addon.Part) ? $"it is disabled, so check its replacement: kubectl get all -n {AddonPods.Namespace}"
@@ -49,19 +50,16 @@ internal static class AddonChecks
 
     public static IEnumerable<Finding> MetricsAnswer(Facts facts)
     {
-        var cause = FailureOf(AddonPods.Metrics, facts);
         var logs = $"kubectl logs {AddonPods.Metrics.Selection}";
         if (facts.Metrics!.Failure is { } failure)
         {
-            yield return new Finding(Severity.Error, $"the metrics API does not answer: {failure}", AddonPods.Metrics.Loss,
-                $"kubectl describe apiservice v1beta1.metrics.k8s.io; if it is missing: mk up; otherwise: {logs}")
-            { IsSymptom = cause is not null };
+            yield return new Finding($"the metrics API does not answer: {failure}", AddonPods.Metrics.Loss,
+                $"kubectl describe apiservice v1beta1.metrics.k8s.io; if it is missing: mk up; otherwise: {logs}");
         }
         else if (WithoutMetrics(facts).Where(n => IsMeasurable(n, facts)).Select(n => n.Name).ToList() is [_, ..] nodes)
         {
-            yield return new Finding(Severity.Error, $"the metrics API has nothing for {Advice.List(nodes)}",
-                $"The add-on does not get the metrics from TCP port 10250 of the kubelet. {AddonPods.Metrics.Loss}", logs)
-            { IsSymptom = cause is not null || nodes.TrueForAll(facts.HasUnhealthyKubelet) };
+            yield return new Finding($"the metrics API has nothing for {Advice.List(nodes)}",
+                $"The add-on does not get the metrics from TCP port 10250 of the kubelet. {AddonPods.Metrics.Loss}", logs).At(nodes);
         }
     }
 

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Observation.Trials;
 
@@ -11,8 +12,22 @@ internal static class AddressChecks
     public static IEnumerable<Finding> AddressesAnswer(Facts facts) =>
         from address in PublishedAddresses.Of(facts)
         let failures = ResultsOf(address, facts).Where(r => r.HasFailed && !IsKeptOut(r, address, facts.Objects!)).ToList()
-        where failures.Count > 0
+        where failures.Count > 0 && !(address.Service is { } service && facts.Api?.LacksPods(service, facts.Now) == true)
         select Explain(address, failures, facts);
+
+    /// <summary>A Service that only pods can reach may be scaled to zero on purpose, together with its clients.</summary>
+    public static IEnumerable<Finding> PublishedServicesHavePods(Facts facts) =>
+        from service in facts.Api!.Services
+        where service.Spec?.Type is "NodePort" or "LoadBalancer" && !PublishedAddresses.IsOfIdleGateway(service, facts.Api)
+        where facts.Api.LacksPods(service, facts.Now)
+        let selector = Selector.From(new LabelSelector { MatchLabels = service.Spec!.Selector })
+        let idle = facts.Api.Deployments.FirstOrDefault(d => d.Namespace == service.Namespace && d.Spec?.Replicas == 0
+            && selector.Matches(d.Spec.Template?.Metadata?.Labels ?? new Dictionary<string, string>()))
+        select new Finding($"the Service {service.Key} refuses its clients, because it has no pods",
+            idle is null ? "No pod has the labels of its selector." : $"The Deployment {idle.Name} is scaled to zero.",
+            (idle is null ? $"create its pods, or correct the selector with `kubectl edit service {service.Name} -n {service.Namespace}`"
+                : $"kubectl scale deployment {idle.Name} -n {idle.Namespace} --replicas 1")
+            + $"; if it is no longer needed: kubectl delete service {service.Name} -n {service.Namespace}");
 
     public static string? UntriedAddresses(Facts facts)
     {
@@ -33,17 +48,17 @@ internal static class AddressChecks
         var refused = IngressAccessControl.Refusals(ours, key => services.GetValueOrDefault(key));
         foreach (var (key, reason) in refused)
         {
-            yield return new Finding(Severity.Error, $"the Ingress {key} is not served: {reason}",
-                "Without that rule, it could be open to everyone, or get the wrong requests.", IngressAccessControl.Remedy);
+            yield return new Finding($"the Ingress {key} is not served: {reason}",
+                "Without that rule, it could be open to everyone, or get the wrong requests.", IngressAccessControl.Remedy)
+            { Part = Part.Upkeep };
         }
 
         var waiting = ours.FindAll(i =>
             !refused.ContainsKey(i.Key) && i.Status?.LoadBalancer?.Ingress is null or [] && PodChecks.IsPastStart(i, facts.Now));
         if (waiting.Count == 0) yield break;
-        yield return new Finding(Severity.Error, $"Ingresses have no address: {WorkloadChecks.Names(waiting)}",
+        yield return new Finding($"Ingresses have no address: {WorkloadChecks.Names(waiting)}",
             "The gateway does not run, or its load balancer has no address.",
-            $"kubectl describe daemonset,service {AddonPods.Gateway.Name} -n {AddonPods.Namespace}")
-        { IsSymptom = AddonChecks.FailureOf(AddonPods.Gateway, facts) is not null };
+            $"kubectl describe daemonset,service {AddonPods.Gateway.Name} -n {AddonPods.Namespace}");
     }
 
     public static IEnumerable<Finding> HostPortsHideNothing(Facts facts) =>
@@ -52,7 +67,7 @@ internal static class AddressChecks
         let port = result.Trial.Port
         from pod in facts.Objects!.Pods.Where(p => RedirectsPorts(p, result.Node) && Backends.HostPorts(p).Contains(port)).Take(1)
         let isGateway = AddonPods.Gateway.Includes(pod)
-        select new Finding(Severity.Warning,
+        select new Finding(
             $"{(isGateway ? "the gateway" : "the pod " + pod.Key)} hides a program that listens on port {port} of {result.Node}",
             "A host port takes precedence, so the program's clients reach the pod instead.",
             $"{facts.On(result.Node)}move the program that `sudo ss -ltnp sport = :{port}` names to another port, or "
@@ -78,23 +93,18 @@ internal static class AddressChecks
         var why = $"It is an address of {address.Owner}, and was tried from {Advice.List(failures.Select(f => f.Node))}.";
         if (address.Host == facts.Kind.SharedApiAddress(facts.Spec))
         {
-            return new Finding(Severity.Error, title, $"{why} The proxy of one machine of the control plane should hold it.",
+            return new Finding(title, $"{why} The proxy of one machine of the control plane should hold it.",
                 "see `mk logs proxy` on the control plane; if another host has the address, choose a free one: mk init --api-address IP");
         }
 
         var node = address.Pod?.Spec?.NodeName ?? api.Nodes.FirstOrDefault(n => n.InternalIPs.Contains(address.Host))?.Name;
-        var finding = new Finding(Severity.Error, title, why, $"{facts.On(node ?? "")}mk up")
-        {
-            IsSymptom = (address.IsOurs && AddonChecks.FailureOf(AddonPods.Gateway, facts) is not null)
-                || (address.Service is not null && ServiceChecks.MayHaveHitLostNode(facts, failures[0].Failure))
-                || failures.TrueForAll(f => ServiceChecks.HasKnownFault(facts, node ?? f.Node)),
-        };
+        var finding = new Finding(title, why, $"{facts.On(node ?? "")}mk up").At(failures.Select(f => node ?? f.Node));
         if (address.Service is { } service)
         {
             var describe = $"{facts.OnControlPlane()}kubectl describe service {service.Name} -n {service.Namespace}";
             return api.HasReadyEndpoint(service)
                 ? finding with { Fix = $"{describe}, and check that its pods listen on the target port; if they do: mk up" }
-                : finding with { Severity = Severity.Warning, Why = $"{why} The Service has no ready pod.", Fix = describe };
+                : finding with { Role = Role.Risk, Why = $"{why} The Service has no ready pod.", Fix = describe };
         }
 
         return address.Pod is not { } pod ? finding : finding with

@@ -24,17 +24,17 @@ internal static class DataChecks
         var backUp = $"{Installation.RootCommand} store backups create";
         if (facts.ProvenBackup is not { } taken)
         {
-            yield return new Finding(Severity.Warning, "there is no backup that has been restored successfully",
+            yield return new Finding("there is no backup that has been restored successfully",
                 "Whether a backup is complete is known only after it has been restored.", backUp);
         }
         else if (facts.Now - taken > OldBackup)
         {
-            yield return new Finding(Severity.Warning, Text($"the last proven backup is {(facts.Now - taken).TotalHours:0} hours old"),
+            yield return new Finding(Text($"the last proven backup is {(facts.Now - taken).TotalHours:0} hours old"),
                 "Everything that was changed since then would be lost with the store.", backUp);
         }
 
         if (facts.UploadFailure is { } reason)
-            yield return new Finding(Severity.Warning, $"the newest backup is not in the bucket: {reason}",
+            yield return new Finding($"the newest backup is not in the bucket: {reason}",
                 "It would be lost with the machines.", "mk init --backup-url URL --backup-credentials FILE");
     }
 
@@ -45,16 +45,16 @@ internal static class DataChecks
         {
             var title = Text($"{other.Place} also has backups of {other.Name}: {other.Backups}, the last from {other.LastBackup:u}");
             yield return other.RanAtSameTime
-                ? new Finding(Severity.Warning, title,
+                ? new Finding(title,
                     "That cluster has run at the same time as this one. Neither deletes the other's backups, "
                         + "and a restore asks which to take.",
                     $"give one of the clusters another place; {delete}")
-                : Predecessor(title, mayRun: facts.Now - other.LastBackup < TimeSpan.FromDays(2));
+                : Predecessor(title, mayRun: facts.Now - other.LastBackup < TimeSpan.FromDays(2)) with { Role = Role.Remark };
         }
 
         Finding Predecessor(string title, bool mayRun) => mayRun
-            ? new(Severity.Note, title, "That cluster may still be running, for example if this one is a practice copy.", "keep them")
-            : new(Severity.Note, title, "They take up space, because a cluster deletes only its own backups.", delete);
+            ? new(title, "That cluster may still be running, for example if this one is a practice copy.", "keep them")
+            : new(title, "They take up space, because a cluster deletes only its own backups.", delete);
     }
 
     /// <summary>Members that share a disk are one finding.</summary>
@@ -64,7 +64,7 @@ internal static class DataChecks
         group member by (member.Machine, member.Numbers["diskSize"]) into disk
         where !DiskChecks.IsSick(facts, disk.Key.Machine)
         let used = 1 - Share(disk.First(), "diskFree", "diskSize")
-        select new Finding(Severity.Warning,
+        select new Finding(
             Text($"the disk of {string.Join(", ", disk.Select(m => m.Process.Name))} is {used * 100:0}% full"),
             "When the disks of a majority are full, the store refuses writes, while reads still work: the failure looks like one of the "
                 + "applications.",
@@ -73,7 +73,7 @@ internal static class DataChecks
     public static IEnumerable<Finding> QuotaHasSpace(Facts facts)
     {
         if (facts.Processes.Max(p => Share(p, "size", "quota")) is not (>= NearlyFull and var used)) yield break;
-        yield return new Finding(Severity.Warning, Text($"the store uses {used * 100:0}% of its quota"),
+        yield return new Finding(Text($"the store uses {used * 100:0}% of its quota"),
             "At 100%, the store refuses writes, while reads still work.",
             $"{facts.OnControlPlane()}raise the quota, or delete objects that you do not need, and then: {FreeSpace}");
     }
@@ -82,7 +82,7 @@ internal static class DataChecks
         from member in facts.Processes
         let write = TimeSpan.FromSeconds(member.Numbers.GetValueOrDefault("diskSeconds"))
         where write >= SlowWrite
-        select new Finding(Severity.Warning, Text($"the disk of {member.Process.Name} needs {write.TotalMilliseconds:0} ms for a write"),
+        select new Finding(Text($"the disk of {member.Process.Name} needs {write.TotalMilliseconds:0} ms for a write"),
             "Every change of the cluster waits for the disks of a majority. Above 100 ms, leaders change and controllers fall behind.",
             ControlPlaneChecks.Where(member) + (member.Faults.Count > 0 ? $"mk heal {member.Process.Name}"
                 : "keep other programs off that disk, or move the state folder to a faster one"));
@@ -92,13 +92,13 @@ internal static class DataChecks
         var soon = facts.Certificates.Where(c => c.Value - facts.Now < ExpiresSoon).OrderBy(c => c.Value).ToList();
         if (soon.Count == 0) yield break;
         var expired = soon.Count(c => c.Value <= facts.Now);
-        yield return new Finding(expired > 0 ? Severity.Error : Severity.Warning,
+        yield return new Finding(
             expired > 0 ? $"{expired} certificates have expired"
                 : Text($"{soon.Count} certificates expire within {(soon[^1].Value - facts.Now).TotalDays:0} days, first {soon[0].Key}"),
             "Components with an expired certificate cannot connect any more.",
             expired == 0 ? "mk certs renew"
             : facts.IsWorker ? $"if the clock is right, {facts.ResetAndJoin()}" : "if the clock is right: mk certs renew")
-        { IsBlocking = expired > 0 && facts.Objects is null };
+        { Role = expired > 0 ? Role.Cause : Role.Risk, Places = [.. facts.OwnPlaces()] };
     }
 
     /// <summary>The members that have not reported their numbers; null if all have.</summary>

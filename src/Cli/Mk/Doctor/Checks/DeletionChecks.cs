@@ -15,13 +15,20 @@ internal static class DeletionChecks
     /// <summary>How long a deletion may take after all grace periods have ended.</summary>
     private static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long the controllers of finalizers may take before that counts as a harm.</summary>
+    private static readonly TimeSpan MaxCleanup = TimeSpan.FromMinutes(5);
+
     public static IEnumerable<Finding> PodsAreDeleted(Facts facts) =>
         from pod in facts.Api!.Pods
         where IsOverdue(pod, facts.Now)
         let cause = CauseOf(pod, facts)
         group (pod, cause.Fix) by cause.Why into pods
-        select new Finding(Severity.Warning, $"pods are stuck in Terminating: {WorkloadChecks.Names([.. pods.Select(p => p.pod)])}",
-            pods.Key, pods.First().Fix);
+        select new Finding($"pods are stuck in Terminating: {WorkloadChecks.Names([.. pods.Select(p => p.pod)])}",
+            pods.Key, pods.First().Fix)
+        {
+            Role = pods.All(p => IsBeingCleanedUp(p.pod, facts.Now)) ? Role.Risk : Role.Harm,
+            Places = [.. pods.Select(p => p.pod.Spec?.NodeName ?? "").Distinct()],
+        };
 
     public static IEnumerable<Finding> NamespacesAreDeleted(Facts facts) =>
         from ns in facts.Api!.Namespaces
@@ -30,10 +37,16 @@ internal static class DeletionChecks
         let stuck = pods.Find(pod => IsOverdue(pod, facts.Now))
         where stuck is not null || pods.Count == 0
         let cause = stuck is null ? CauseOf(ns) : ($"It waits for its pod {stuck.Name}.", CauseOf(stuck, facts).Fix)
-        select new Finding(Severity.Warning, $"the namespace {ns.Name} is stuck in Terminating", cause.Item1, cause.Item2);
+        select new Finding($"the namespace {ns.Name} is stuck in Terminating", cause.Item1, cause.Item2)
+        { Role = facts.Now - ns.Metadata!.DeletionTimestamp!.Value.Value < MaxCleanup ? Role.Risk : Role.Harm };
 
     /// <summary>The deletion timestamp of a pod is the end of its grace period.</summary>
     private static bool IsOverdue(IKubeObject item, DateTimeOffset now) => now - item.Metadata?.DeletionTimestamp?.Value > MaxDelay;
+
+    /// <summary>A pod that has ended holds up nothing but a StatefulSet, which needs its name for the next pod.</summary>
+    private static bool IsBeingCleanedUp(Pod pod, DateTimeOffset now) =>
+        pod.Metadata is { Finalizers: [_, ..], DeletionGracePeriodSeconds: null or 0 } && pod.ControllerRef?.Kind != "StatefulSet"
+        && now - pod.Metadata.DeletionTimestamp?.Value < MaxCleanup;
 
     private static (string Why, string Fix) CauseOf(Pod pod, Facts facts)
     {

@@ -14,8 +14,17 @@ internal static partial class DiskChecks
         from machine in facts.Checkups
         from disk in machine.Value?.Disks ?? []
         where disk.State != DiskState.Writable
-        select new Finding(Severity.Error, $"the disk of {machine.Key} at {disk.Mount} {Describe(disk.State)}", Effect,
-            facts.On(machine.Key) + Remedy(disk, facts));
+        select new Finding($"the disk of {machine.Key} at {disk.Mount} {Describe(disk.State)}", Effect,
+            facts.On(machine.Key) + Remedy(disk, facts)).At(machine.Key);
+
+    public static IEnumerable<Finding> AreMounted(Facts facts) =>
+        from machine in facts.Checkups
+        from unit in machine.Value?.MissingMounts ?? []
+        let word = Advice.UnitWord(unit)
+        select new Finding($"the mount {unit} is missing on {machine.Key}",
+            "It has files of the cluster, so systemd starts none of the cluster's processes without it.",
+            $"{facts.On(machine.Key)}sudo systemctl start {word} && sudo mk up; if the mount fails, `journalctl -u {word}` says why, "
+                + "and /etc/fstab has its settings").At(machine.Key);
 
     public static string? Untried(Facts facts) =>
         Advice.List(facts.Checkups.Where(machine => machine.Value?.Disks is null or []).Select(machine => machine.Key)) is [_, ..] names

@@ -11,8 +11,8 @@ internal static class IdentityChecks
 
     public static IEnumerable<Finding> HasItsAddress(Facts facts) => facts.Machine.Standing switch
     {
-        Standing.Copy => [Copy(facts) with { IsBlocking = true }],
-        Standing.Moved or Standing.Unproven => [LostAddress(facts) with { IsBlocking = true }],
+        Standing.Copy => [Copy(facts)],
+        Standing.Moved or Standing.Unproven => [LostAddress(facts)],
         _ => [],
     };
 
@@ -21,21 +21,19 @@ internal static class IdentityChecks
         var intact = facts.CertificateFiles.Where(c => c.Damaged is null).OrderByDescending(c => c.IsAuthority).ToList();
         if (intact.Find(c => facts.Now < c.Start || (c.IsAuthority && facts.Now > c.End)) is not { } invalid) yield break;
         var subject = invalid.IsAuthority ? "the cluster's authority" : $"the certificate {invalid.Name}";
-        yield return new Finding(Severity.Error,
+        yield return new Finding(
             $"the clock of this machine is {(facts.Now < invalid.Start ? "before the start" : "after the end")} of {subject}",
             $"It shows {Date(facts.Now)}, and {subject} is valid from {Date(invalid.Start)} to {Date(invalid.End)}, so connections fail.",
-            $"{SetClock}, and then: mk up" + (invalid.IsAuthority || facts.IsWorker ? "" : "; if the clock is right: mk certs renew"))
-        { IsBlocking = true };
+            $"{SetClock}, and then: mk up" + (invalid.IsAuthority || facts.IsWorker ? "" : "; if the clock is right: mk certs renew"));
     }
 
     public static IEnumerable<Finding> CertificatesAreIntact(Facts facts) =>
         from file in facts.CertificateFiles
         where file.Damaged is not null
-        select new Finding(Severity.Error, $"{file.Damaged} is damaged", "The processes that need it cannot start, or cannot connect.",
-            facts.Kind.CertificateFix(file, facts))
-        { IsBlocking = facts.IsFrozen || facts.Objects is null };
+        select new Finding($"{file.Damaged} is damaged", "The processes that need it cannot start, or cannot connect.",
+            facts.Kind.CertificateFix(file, facts)).At(facts.OwnPlaces());
 
-    private static Finding Copy(Facts facts) => new(Severity.Error,
+    private static Finding Copy(Facts facts) => new(
         $"this machine is a copy of {facts.Plan.NodeName(1)}, which runs at {facts.Plan.NodeIp(1)}",
         "It has the original's files and keys, but takes no part in the cluster. A reset here does not affect the original.",
         "sudo mk reset; to add this machine to the cluster, then join it with another --name");
@@ -45,7 +43,7 @@ internal static class IdentityChecks
         var isAlone = !facts.IsWorker && facts.Machines.Count(m => m.Machine.IsControlPlane) == 1;
         var ifCopy = facts.Machine.Standing == Standing.Moved ? ""
             : $"if this is a copy of {facts.Plan.NodeName(1)}, only run `sudo mk reset` here. Otherwise, ";
-        return new Finding(Severity.Error, $"this machine no longer has the address {facts.Plan.NodeIp(1)}",
+        return new Finding($"this machine no longer has the address {facts.Plan.NodeIp(1)}",
             "Its processes listen there, and the other machines look for it there. Either fix keeps its volumes and backups.",
             $"{ifCopy}give it that address again, and make it a fixed one; or "
                 + (isAlone ? "move the cluster to its new address: sudo mk init --address NEW" : facts.ResetAndJoin()));

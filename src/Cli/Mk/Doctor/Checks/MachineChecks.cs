@@ -15,28 +15,30 @@ internal static class MachineChecks
     ];
 
     public static IEnumerable<Finding> IsFit(Facts facts) =>
-        facts.Machine.Problems.Where(p => !facts.Machine.PackageChanges.Any(change => change.Title == p.Title)).Select(Of);
+        facts.Machine.Problems.Where(p => !facts.Machine.PackageChanges.Any(change => change.Title == p.Title)).Select(p => Of(p, facts));
 
     public static IEnumerable<Finding> PackagesAreInPlace(Facts facts) =>
     [
-        .. facts.Machine.PackageChanges.Select(Of),
+        .. facts.Machine.PackageChanges.Select(p => Of(p, facts)),
         .. from machine in facts.Machines
            where !machine.IsLocal
            let packages = facts.Checkups.GetValueOrDefault(machine.Name)?.MissingPackages ?? []
            where packages.Count > 0
-           select new Finding(Severity.Error, $"packages are missing on {machine.Name}: {Advice.List(packages)}",
-               "Pods or processes cannot start without them.", $"{facts.On(machine.Name)}sudo mk up"),
+           select new Finding($"packages are missing on {machine.Name}: {Advice.List(packages)}",
+               "Pods or processes cannot start without them.", $"{facts.On(machine.Name)}sudo mk up").At(machine.Name),
     ];
 
     public static IEnumerable<Finding> KernelIsComplete(Facts facts) => facts.Machine.MissingKernelFeatures.Select(f =>
-        new Finding(Severity.Error, $"the kernel has no {f}", "Pods cannot start, or cannot reach Services.", $"sudo modprobe {f}"));
+        new Finding($"the kernel has no {f}", "Pods cannot start, or cannot reach Services.", $"sudo modprobe {f}")
+            .At(facts.OwnPlaces()));
 
     public static IEnumerable<Finding> LimitsAreHighEnough(Facts facts) =>
         from needed in Needed
         where facts.Machine.Limits.TryGetValue(needed.Name, out var limit) && limit < needed.Least
-        select new Finding(Severity.Warning, $"{needed.Name} is {facts.Machine.Limits[needed.Name]}, less than {needed.Least}", needed.Why,
+        select new Finding($"{needed.Name} is {facts.Machine.Limits[needed.Name]}, less than {needed.Least}", needed.Why,
             needed.Name != "nofile" ? $"sudo sysctl -w {needed.Name}={needed.Least}"
             : facts.Kind.OpenFilesFix(needed.Least));
 
-    private static Finding Of(MachineProblem p) => new(p.IsFatal ? Severity.Error : Severity.Warning, p.Title, p.Why, p.Fix);
+    private static Finding Of(MachineProblem p, Facts facts) =>
+        new Finding(p.Title, p.Why, p.Fix) { Role = p.IsFatal ? null : Role.Risk }.At(facts.OwnPlaces());
 }

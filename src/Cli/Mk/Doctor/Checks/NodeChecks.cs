@@ -8,18 +8,18 @@ internal static class NodeChecks
 {
     /// <summary>A kubelet registers only when it starts, and <c>mk up</c> restarts one that has no Node.</summary>
     public static IEnumerable<Finding> AreRegistered(Facts facts) => facts.NodesWithoutObject.Select(node =>
-        new Finding(Severity.Error, $"the Node {node} was deleted, or has not registered yet",
+        new Finding($"the Node {node} was deleted, or has not registered yet",
             "It gets no pods, and the other nodes have no route to it.",
             $"{facts.On(node)}sudo mk up" + (facts.Machines.Count > 1 ? "; to remove the machine, then run `sudo mk leave` there" : ""))
-        { IsBlocking = true });
+            .At(node));
 
     public static IEnumerable<Finding> TakePods(Facts facts) => [.. Strains(facts), .. Evictions(facts)];
 
     public static IEnumerable<Finding> StartPods(Facts facts) =>
         from start in facts.PodStarts!
         where start.Failure is not null
-        select new Finding(Severity.Error, $"a new pod does not start on {start.Node}", start.Failure!,
-            $"{facts.On(start.Node)}mk up; if that does not help: mk logs {facts.Kind.KubeletLog(start.Node)}");
+        select new Finding($"a new pod does not start on {start.Node}", start.Failure!,
+            $"{facts.On(start.Node)}mk up; if that does not help: mk logs {facts.Kind.KubeletLog(start.Node)}").At(start.Node);
 
     public static string? UntriedNodes(Facts facts) => facts.PodStarts!.Where(start => start.Obstacle is not null).ToList() is [_, ..] left
         ? $"not tried on {Advice.List(left.Select(start => start.Node))}: {left[0].Obstacle}"
@@ -35,9 +35,9 @@ internal static class NodeChecks
         where !facts.Objects.Nodes.Any(node => node.Name == ofNode.Key && NodeStrain.Of(node).Count > 0)
         let last = ofNode.MaxBy(SymptomChecks.LastSeen)!
         let pods = Advice.List(ofNode.Select(w => $"{w.InvolvedObject!.Namespace}/{w.InvolvedObject.Name}"))
-        select new Finding(Severity.Error, $"the node {ofNode.Key} has evicted or refused pods in the last two minutes: {pods}",
+        select new Finding($"the node {ofNode.Key} has evicted or refused pods in the last two minutes: {pods}",
             $"{last.Reason}: {Advice.Quote(last.Message)}",
-            $"kubectl get events -n {last.Namespace} --field-selector type=Warning");
+            $"kubectl get events -n {last.Namespace} --field-selector type=Warning").At(ofNode.Key);
 
     private static bool IsRefusal(string? reason) =>
         reason is "Evicted" or "UnexpectedAdmissionError" || reason?.StartsWith("OutOf", StringComparison.Ordinal) == true;
@@ -45,9 +45,8 @@ internal static class NodeChecks
     private static IEnumerable<Finding> Strains(Facts facts) =>
         from node in facts.Objects!.Nodes
         from strain in NodeStrain.Of(node)
-        select new Finding(Severity.Error, $"the node {node.Name} {strain.Text}", strain.Effect,
-            facts.On(node.Name) + RemedyFor(strain, node.Name, facts))
-        { IsSymptom = facts.Machines.Any(m => m.Name == node.Name && m.IsDown) };
+        select new Finding($"the node {node.Name} {strain.Text}", strain.Effect,
+            facts.On(node.Name) + RemedyFor(strain, node.Name, facts)).At(node.Name);
 
     private static string RemedyFor(NodeStrain strain, string node, Facts facts) =>
         (strain.Text == "lacks disk space" ? DiskChecks.MakeRoom(facts, node) : null) ?? strain.Remedy;

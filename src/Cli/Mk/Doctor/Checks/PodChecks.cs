@@ -25,9 +25,10 @@ internal static class PodChecks
             let isStranded = pod.IsActive && down.Contains(pod.Spec?.NodeName ?? "")
             group pod by (IsStranded: isStranded, Failure: isStranded ? "their node is not Ready" : FailureOf(pod, facts.Now)) into pods
             where pods.Key.Failure is not null
-            select new Finding(Severity.Error, $"pods are not running ({pods.Key.Failure}): {WorkloadChecks.Names([.. pods])}",
+            select new Finding($"pods are not running ({pods.Key.Failure}): {WorkloadChecks.Names([.. pods])}",
                 "They cannot serve requests or do any work." + api.LastWarning(pods.First()),
-                pods.Key.IsStranded ? "bring the node back; see `mk status`" : Inspection(pods.First(), pods.Key.Failure));
+                pods.Key.IsStranded ? "bring the node back; see `mk status`" : Inspection(pods.First(), pods.Key.Failure))
+                .At(pods.Select(pod => pod.Spec?.NodeName));
         return failing.Concat(MissingPods(facts));
     }
 
@@ -51,10 +52,13 @@ internal static class PodChecks
         if ((pod.Status?.InitContainerStatuses ?? []).Concat(containers).Select(c => c.State?.Waiting?.Reason)
             .FirstOrDefault(reason => reason is not (null or "" or "ContainerCreating" or "PodInitializing")) is { } waiting)
             return waiting;
+        if (WaitsAsTold(pod)) return null;
         if (pod.Phase == PodPhase.Pending)
-            return IsPastStart(pod, now) ? $"Pending for more than {MaxStartTime.TotalMinutes:0} minutes" : null;
+            return now - LastProgress(pod) > MaxStartTime ? $"Pending for more than {MaxStartTime.TotalMinutes:0} minutes" : null;
         if (pod.Phase != PodPhase.Running) return "Unknown";
-        var unready = pod.IsReady ? null : now - pod.Condition("Ready")?.LastTransitionTime?.Value;
+        var since = containers.Select(c => c.RestartCount == 0 ? c.State?.Running?.StartedAt?.Value : null)
+            .Append(pod.Condition("Ready")?.LastTransitionTime?.Value).Max();
+        var unready = pod.IsReady ? null : now - since;
         var due = containers.Where(c => !IsDone(c, pod)).ToList();
         if (due.Exists(c => c.State?.Terminated is not null && (c.RestartCount > 1 || unready > MaxRestartTime)))
             return "their containers have ended";
@@ -65,6 +69,27 @@ internal static class PodChecks
     }
 
     public static bool IsPastStart(IKubeObject item, DateTimeOffset now) => now - item.Metadata?.CreationTimestamp?.Value > MaxStartTime;
+
+    /// <summary>Whether it waits at a gate, runs an init container, or has the time that its startup probe gives it.</summary>
+    private static bool WaitsAsTold(Pod pod)
+    {
+        if (pod.Spec?.SchedulingGates?.Count > 0) return true;
+
+        var inits = pod.Status?.InitContainerStatuses ?? [];
+        var containers = pod.Status?.ContainerStatuses ?? [];
+        var isInitializing = inits.Any(status => status.State?.Running is not null
+            && pod.Spec?.InitContainers?.Any(container => container.Name == status.Name && !container.IsSidecar()) == true);
+        var isStarting = inits.Concat(containers).Any(status => status is { State.Running: not null, Started: false, RestartCount: 0 });
+        var isAtReadinessGate = pod.Spec?.ReadinessGates?.Count > 0 && pod.Condition("ContainersReady")?.Status == "True";
+        return isInitializing || isStarting || isAtReadinessGate;
+    }
+
+    /// <summary>When the pod was created or scheduled, or an init container has ended.</summary>
+    private static DateTimeOffset? LastProgress(Pod pod) => (pod.Status?.InitContainerStatuses ?? [])
+        .Select(status => status.State?.Terminated is { ExitCode: 0 } end ? end.FinishedAt?.Value : null)
+        .Append(pod.Condition("PodScheduled")?.LastTransitionTime?.Value)
+        .Append(pod.Metadata?.CreationTimestamp?.Value)
+        .Max();
 
     private static bool IsDone(ContainerStatus container, Pod pod) => container.State?.Terminated is { } end
         && (pod.Spec?.RestartPolicy == "Never" || (pod.Spec?.RestartPolicy == "OnFailure" && end.ExitCode == 0));
@@ -81,8 +106,9 @@ internal static class PodChecks
                group (workload, warning) by workload.Kind into same
                let first = same.First()
                let names = Advice.List(same.Select(w => $"{same.Key} {w.workload.Item.Key} has {w.workload.Has} of {w.workload.Wants}"))
-               select new Finding(Severity.Error, $"workloads lack pods: {names}", "The pods have not been created." + first.warning,
-                   $"kubectl describe {same.Key} {first.workload.Item.Name} -n {first.workload.Item.Namespace}");
+               select new Finding($"workloads lack pods: {names}", "The pods have not been created." + first.warning,
+                   $"kubectl describe {same.Key} {first.workload.Item.Name} -n {first.workload.Item.Namespace}")
+               { Part = Part.Workload };
     }
 
     /// <summary>Leaves out what waits by design: a StatefulSet for a pod to be ready, and a Job that is suspended or between attempts.

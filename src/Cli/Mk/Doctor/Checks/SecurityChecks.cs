@@ -14,7 +14,7 @@ internal static partial class SecurityChecks
             || subject is { Kind: "Group", Name: "system:serviceaccounts" or "system:authenticated" or "system:unauthenticated" }
             || (subject.Kind == "Group" && subject.Name.StartsWith("system:serviceaccounts:", StringComparison.Ordinal))
         let who = subject.Kind == "Group" ? "the group " + subject.Name : "the default service account of " + subject.Namespace
-        select new Finding(Severity.Warning, $"ClusterRoleBinding {binding.Name} makes {who} an administrator",
+        select new Finding($"ClusterRoleBinding {binding.Name} makes {who} an administrator",
             "Pods that specify no service account get its token. Whoever breaks into one of them controls the cluster.",
             $"kubectl delete clusterrolebinding -- {Quote(binding.Name)}");
 
@@ -25,7 +25,7 @@ internal static partial class SecurityChecks
             .Select(d => d.Key)
             .ToList()
         where keys.Count > 0
-        select new Finding(Severity.Warning,
+        select new Finding(
             $"ConfigMap {map.Metadata?.Namespace}/{map.Name} seems to contain a password: {string.Join(", ", keys)}",
             "Everyone who may view the namespace can read it, and it appears in logs and backups of manifests.",
             $"kubectl create secret generic {map.Name} -n {map.Metadata?.Namespace} --from-literal={keys[0]}=…, and refer to it instead");
@@ -34,14 +34,15 @@ internal static partial class SecurityChecks
     {
         if (facts.Api!.UndecryptableObjects is > 0 and var lost)
         {
-            yield return new Finding(Severity.Error, $"Stored objects cannot be decrypted: {lost}",
+            var finding = new Finding($"Stored objects cannot be decrypted: {lost}",
                 "Their key is missing or they are damaged. Every list that could include one of them fails.",
                 "add the key that they were written with to pki/encryption.yaml in the state folder; "
                     + $"`mk logs {facts.Kind.ApiServerLog}` names them");
+            yield return finding with { Role = Role.Harm };
         }
 
         if (facts.Api!.UnencryptedSecrets == 0) yield break;
-        yield return new Finding(Severity.Warning, $"Secrets are stored without encryption: {facts.Api.UnencryptedSecrets}",
+        yield return new Finding($"Secrets are stored without encryption: {facts.Api.UnencryptedSecrets}",
             "Whoever gets the disk or a backup can read them. A Secret is encrypted when it is written with a key in pki/encryption.yaml.",
             "kubectl get secrets --all-namespaces -o json | kubectl replace -f -");
     }

@@ -1,8 +1,6 @@
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation.Trials;
-using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 
@@ -14,36 +12,49 @@ internal static class ServiceChecks
         .. from result in Connections(facts)
            where result.HasFailed && !LacksRoute(result)
            group result.Node by result.Failure into nodes
-           select new Finding(Severity.Error, $"Services do not answer on {Advice.List(nodes)}: {nodes.Key}",
+           select new Finding($"Services do not answer on {Advice.List(nodes)}: {nodes.Key}",
                $"A connection to the Service kubernetes at {facts.Spec.KubernetesService} has failed. "
                    + "The rules of the proxy are missing, or a firewall drops the packets.",
                facts.Spec.IsDisabled(OptionalParts.Proxy)
                    ? "the proxy is disabled, so install or repair your own, such as kube-proxy, or take proxy out of --disable"
-                   : RepairNetwork(facts, nodes.First()))
-           { IsSymptom = MayHaveHitLostNode(facts, nodes.Key) || nodes.All(node => HasKnownFault(facts, node)) },
+                   : RepairNetwork(facts, nodes.First())).At(nodes),
         .. from result in Connections(facts)
            where LacksRoute(result)
-           select new Finding(Severity.Warning, $"{result.Node} has no route to cluster IPs",
+           select new Finding($"{result.Node} has no route to cluster IPs",
                $"Its own programs, and pods with hostNetwork, cannot reach Services in {facts.Spec.ServiceCidr}.",
-               $"{facts.On(result.Node)}mk up, or add a default route"),
-        .. PodNetworkChecks.PodsHaveRoutes(facts),
+               $"{facts.On(result.Node)}mk up, or add a default route")
+           { Role = Role.Risk },
     ];
 
-    public static IEnumerable<Finding> NamesResolve(Facts facts) =>
-        from result in Lookups(facts)
-        where result.HasFailed
-        group result.Node by result.Failure into nodes
-        select new Finding(Severity.Error, $"names do not resolve on {Advice.List(nodes)}: {nodes.Key}",
-            $"A query to the cluster's DNS at {facts.Spec.ClusterDns} has failed, so pods there cannot find Services by name.",
-            $"{RepairNetwork(facts, nodes.First())}; to restart DNS: kubectl delete pod {AddonPods.Dns.Selection}")
-        {
-            IsSymptom = AddonChecks.FailureOf(AddonPods.Dns, facts) is not null || MayHaveHitLostNode(facts, nodes.Key) || nodes.All(node =>
-                HasKnownFault(facts, node) || Connections(facts).Any(c => c.Node == node && c.HasFailed && !LacksRoute(c))),
-        };
+    /// <summary>Every pod of a node asks. If only some of them get no answer, the fault is with those pods.</summary>
+    public static IEnumerable<Finding> NamesResolve(Facts facts)
+    {
+        var results = Lookups(facts).ToList();
+        var working = results.Where(r => r.Failure is "").Select(r => r.Node).ToHashSet();
+        var why = $"A query to the cluster's DNS at {facts.Spec.ClusterDns} has failed, so pods there cannot find Services by name.";
+        var restart = $"to restart DNS: kubectl delete pod {AddonPods.Dns.Selection}";
+        return
+        [
+            .. from result in results
+               where result.HasFailed && !working.Contains(result.Node)
+               group result.Node by result.Failure into nodes
+               select new Finding($"names do not resolve on {Advice.List(nodes)}: {nodes.Key}", why,
+                   $"{RepairNetwork(facts, nodes.First())}; {restart}").At(nodes),
+            .. from result in results
+               where result.HasFailed && working.Contains(result.Node)
+               from pod in facts.Objects!.Pods.Where(pod => pod.Uid == result.Trial.Pod)
+               group (pod, result.Failure) by result.Node into pods
+               select new Finding(
+                   $"names do not resolve in pods on {pods.Key} ({pods.First().Failure}): {Advice.List(pods.Select(p => p.pod.Key))}",
+                   $"{why} Other pods of that node get an answer.",
+                   $"look for firewall rules on {pods.Key} that drop the packets of these pods; {restart}").At(pods.Key),
+        ];
+    }
 
     public static string? UntriedServices(Facts facts) => Untried(Connections(facts));
 
-    public static string? UntriedNames(Facts facts) => Untried(Lookups(facts));
+    public static string? UntriedNames(Facts facts) =>
+        Untried(Lookups(facts).GroupBy(r => r.Node).Where(node => node.All(r => r.Failure is null)).SelectMany(node => node));
 
     /// <summary>Where trials were not made, and why; null if all were.</summary>
     public static string? Untried(IEnumerable<TrialResult> results) => results.Where(r => r.Failure is null)
@@ -52,14 +63,6 @@ internal static class ServiceChecks
 
     public static string RepairNetwork(Facts facts, string node) =>
         $"{facts.On(node)}mk up; if that does not help, look for firewall rules that drop the packets, and see `mk logs proxy-{node}`";
-
-    /// <summary>Whether an earlier check has reported the node's proxy, or the whole node.</summary>
-    public static bool HasKnownFault(Facts facts, string node) =>
-        facts.Processes.Any(p => p.Process.Kind == ProcessKind.Proxy && p.Process.Name == $"proxy-{node}" && !p.IsHealthy);
-
-    /// <summary>Services keep sending connections to a dead node until it is NotReady.</summary>
-    public static bool MayHaveHitLostNode(Facts facts, string? failure) =>
-        failure == Trial.NoResponse && facts.Objects!.Nodes.Any(n => n.IsReady && HasKnownFault(facts, n.Name));
 
     private static bool LacksRoute(TrialResult result) => result is { Failure: Trial.NoRoute, Trial.Pod: null };
 

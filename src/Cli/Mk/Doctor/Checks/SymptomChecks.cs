@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -6,7 +5,7 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 
 /// <summary>What goes wrong for a cause that no check knows. These checks look at effects only, and report them while they last.</summary>
-internal static partial class SymptomChecks
+internal static class SymptomChecks
 {
     /// <summary>Something that has not happened for this long is over, unless it is known to repeat more slowly.</summary>
     public static readonly TimeSpan Recent = TimeSpan.FromMinutes(2);
@@ -27,32 +26,35 @@ internal static partial class SymptomChecks
         group (pod, container) by container.LastState!.Terminated!.Reason into same
         let first = same.First()
         let names = Advice.List(same.Select(each => $"{each.pod.Key} ({each.container.RestartCount} restarts)"))
-        select new Finding(Severity.Error, $"containers keep ending ({same.Key}): {names}",
+        select new Finding($"containers keep ending ({same.Key}): {names}",
             "They drop their connections and their work each time." + facts.Api!.LastWarning(first.pod),
-            $"kubectl logs {first.pod.Name} -n {first.pod.Namespace} -c {first.container.Name} --previous");
+            $"kubectl logs {first.pod.Name} -n {first.pod.Namespace} -c {first.container.Name} --previous")
+            .At(same.Select(each => each.pod.Spec?.NodeName));
 
     public static IEnumerable<Finding> NoWarningRepeats(Facts facts) =>
         from warning in facts.Api!.Warnings
         where IsRepeating(warning, facts.Now) && !IsOverOrReported(warning, facts)
         group warning by warning.Reason into same
         let first = same.First()
-        select new Finding(Severity.Error, $"warnings repeat ({same.Key}): {Advice.List(same.Select(w => Subject(w.InvolvedObject)))}",
+        select new Finding($"warnings repeat ({same.Key}): {Advice.List(same.Select(w => Subject(w.InvolvedObject)))}",
             Advice.Quote(first.Message),
             $"kubectl get events -n {first.Namespace} --field-selector type=Warning");
 
     public static IEnumerable<Finding> NoUnitHasFailed(Facts facts) =>
         from machine in facts.Checkups
         from unit in machine.Value?.FailedUnits ?? []
-        let word = UnitName().IsMatch(unit) ? $"'{unit}'" : "UNIT"
-        select new Finding(Severity.Error, $"the unit {unit} has failed on {machine.Key}",
-            $"Pods may depend on it. `journalctl -u {word}` says why, and `sudo systemctl reset-failed {word}` dismisses the failure.",
+        where !machine.Value!.MissingMounts.Contains(unit)
+        let word = Advice.UnitWord(unit)
+        select new Finding($"the unit {unit} has failed on {machine.Key}",
+            $"The cluster does not need it, but a pod might. `journalctl -u {word}` says why, "
+                + $"and `sudo systemctl reset-failed {word}` dismisses the failure.",
             $"{facts.On(machine.Key)}sudo systemctl restart {word}");
 
     public static IEnumerable<Finding> NoLimitActs(Facts facts) =>
         from limit in facts.Limits.Concat(facts.Checkups.Values.SelectMany(checkup => checkup?.Limits ?? []))
         where limit.SecondsAgo < Recent.TotalSeconds
         group limit.Component by limit.Name into same
-        select new Finding(Severity.Error, $"MiniKube's limit {same.Key} has acted in {Advice.List(same)}",
+        select new Finding($"MiniKube's limit {same.Key} has acted in {Advice.List(same)}",
             "In the last two minutes, it has refused or dropped something, or made it wait for long. Kubernetes does not have this limit.",
             $"look up {same.Key} in docs/reference/limits.md or docs/reference/limits-for-tenants.md");
 
@@ -101,8 +103,4 @@ internal static partial class SymptomChecks
 
     private static string Subject(ObjectReference? subject) =>
         $"{subject?.Kind} {(subject?.Namespace is { Length: > 0 } ns ? $"{ns}/" : "")}{subject?.Name}";
-
-    /// <summary>Another machine has reported the name, and it becomes a part of a command.</summary>
-    [GeneratedRegex(@"^\w[\w@:.\\-]*\z")]
-    private static partial Regex UnitName();
 }

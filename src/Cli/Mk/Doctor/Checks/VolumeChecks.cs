@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Observation;
 
@@ -19,21 +20,26 @@ internal static class VolumeChecks
         from bound in Bound(facts)
         where !facts.Folders!.OfNodes.ContainsKey(bound.Node) && !facts.Api!.Nodes.Any(n => n.Name == bound.Node)
         group ClaimOf(bound.Volume) by bound.Node into claims
-        select new Finding(Severity.Warning, $"volumes belong to {claims.Key}, which is not in the cluster: {Advice.List(claims)}",
+        select new Finding($"volumes belong to {claims.Key}, which is not in the cluster: {Advice.List(claims)}",
             "Their pods stay Pending, because no node matches the PersistentVolume's node affinity.",
             $"bring back a node with that name, such as a machine that joins with --name {claims.Key}, and put their files into "
-                + $"{facts.Folders!.Layout.PathOf(claims.Key, "")} there; if the files are lost, delete the claims and create them again");
+                + $"{facts.Folders!.Layout.PathOf(claims.Key, "")} there; if the files are lost, delete the claims and create them again")
+        { Role = Role.Risk };
 
     /// <summary>The folders may have been listed a moment before a new volume was created.</summary>
     private static IEnumerable<Finding> WithoutFolder(Facts facts) =>
         from bound in Bound(facts)
         where facts.Folders!.OfNodes.GetValueOrDefault(bound.Node)?.ContainsKey(bound.Volume.Name) == false
-            && facts.Now - bound.Volume.Metadata?.CreationTimestamp?.Value > TimeSpan.FromMinutes(1)
+            && facts.Now - bound.Volume.Metadata?.CreationTimestamp?.Value > TimeSpan.FromSeconds(30)
         let path = bound.Volume.Spec!.Local!.Path
-        select new Finding(Severity.Warning, $"the volume of the claim {ClaimOf(bound.Volume)} has no folder on {bound.Node}",
-            "Its pods cannot start. The claim may have been deleted after the backup that the cluster was restored from.",
+        let users = facts.Api!.Pods.Where(pod => pod.IsActive && Uses(pod, bound.Volume)).ToList()
+        let isNeeded = users.Count > 0
+        select new Finding($"the volume of the claim {ClaimOf(bound.Volume)} has no folder on {bound.Node}",
+            "Its pods cannot write or start. The folder was deleted, or the claim was deleted after the backup of a restore.",
             $"{facts.On(bound.Node)}copy its files back to {path}; or to start with an empty volume: "
-                + $"sudo mkdir -p -m 700 {Path.GetDirectoryName(path)} && sudo mkdir -m 777 {path}");
+                + $"sudo mkdir -p -m 700 {Path.GetDirectoryName(path)} && sudo mkdir -m 777 {path}"
+                + (users.Count > 0 ? $"; in both cases, then restart its pods: {SandboxChecks.Restart(users, facts)}" : ""))
+        { Role = isNeeded ? Role.Cause : Role.Risk, Places = [bound.Node] };
 
     /// <summary>An empty folder loses nothing, and is created just before its volume.</summary>
     private static IEnumerable<Finding> Unlisted(Facts facts)
@@ -47,10 +53,11 @@ internal static class VolumeChecks
                let path = facts.Folders.Layout.PathOf(node.Key, folder.Key)
                where !used.Contains(folder.Key)
                group path by node.Key into paths
-               select new Finding(Severity.Warning, $"folders on {paths.Key} belong to no volume: {Advice.List(paths)}",
+               select new Finding($"folders on {paths.Key} belong to no volume: {Advice.List(paths)}",
                    "Nothing uses or deletes their files. Their claims may be younger than the backup that the cluster was restored from.",
                    $"{facts.On(paths.Key)}if `kubectl get pv` still does not list them, move them out of that folder; "
-                       + "to use the files again, create the claim, and copy them into its new volume");
+                       + "to use the files again, create the claim, and copy them into its new volume")
+               { Role = Role.Risk };
     }
 
     private static IEnumerable<(PersistentVolume Volume, string Node)> Bound(Facts facts) =>
@@ -58,6 +65,9 @@ internal static class VolumeChecks
         let node = facts.Folders!.Layout.NodeOf(volume)
         where node is not null && volume.Status?.Phase == "Bound" && !volume.IsBeingDeleted
         select (volume, node);
+
+    private static bool Uses(Pod pod, PersistentVolume volume) => pod.Namespace == volume.Spec!.ClaimRef?.Namespace
+        && pod.Spec?.Volumes?.Any(each => each.PersistentVolumeClaim?.ClaimName == volume.Spec.ClaimRef.Name) == true;
 
     private static string ClaimOf(PersistentVolume volume) => $"{volume.Spec!.ClaimRef?.Namespace}/{volume.Spec.ClaimRef?.Name}";
 }

@@ -16,7 +16,7 @@ internal static class WorkloadChecks
 
     public static IEnumerable<Finding> ControlPlaneNodesAreTainted(Facts facts) => ControlPlaneNodes(facts)
         .Where(n => n.Spec?.Taints?.Any(t => t is { Key: ControlPlaneRole, Effect: Taints.NoSchedule or Taints.NoExecute }) != true)
-        .Select(n => new Finding(Severity.Warning, $"the control-plane node {n.Name} has no taint",
+        .Select(n => new Finding($"the control-plane node {n.Name} has no taint",
             "Any pod can be scheduled to it, and compete with the store and the API server for CPU, memory and disk.",
             $"kubectl taint node {n.Name} {ControlPlaneRole}:{Taints.NoSchedule}"));
 
@@ -25,7 +25,7 @@ internal static class WorkloadChecks
         let pods = UserPods(facts)
             .Where(p => p.Spec?.NodeName == node.Name && p.ControllerRef?.Kind is not ("DaemonSet" or "Node")).ToList()
         where pods.Count > 0
-        select new Finding(Severity.Warning, $"workloads run on the control-plane node {node.Name}: {Names(pods)}",
+        select new Finding($"workloads run on the control-plane node {node.Name}: {Names(pods)}",
             "When they are busy, the store and the API server are slow for the whole cluster.",
             $"kubectl drain {node.Name} --ignore-daemonsets, and `kubectl uncordon {node.Name}` when it is tainted");
 
@@ -35,7 +35,7 @@ internal static class WorkloadChecks
             .Where(p => PodResources.Requests(p) is var requests && (!requests.ContainsKey("cpu") || !requests.ContainsKey("memory")))
             .ToList();
         if (without.Count == 0) yield break;
-        yield return new Finding(Severity.Warning, $"{without.Count} pods do not request CPU and memory: {Names(without)}",
+        yield return new Finding($"{without.Count} pods do not request CPU and memory: {Names(without)}",
             "The scheduler assumes that they need nothing, and may put too many on one node. They are the first to be killed there.",
             WorkloadOf(without[0]) is { } workload
                 ? $"kubectl set resources {workload} -n {without[0].Namespace} --requests=cpu=100m,memory=64Mi"
@@ -46,7 +46,7 @@ internal static class WorkloadChecks
     {
         var namespaces = facts.Api!.Deployments.Where(IsOfUser).GroupBy(d => d.Namespace).ToList();
         if (namespaces is not [var only] || only.Count() < ManyDeployments) yield break;
-        yield return new Finding(Severity.Note, $"all {only.Count()} Deployments are in the namespace {only.Key}",
+        yield return new Finding($"all {only.Count()} Deployments are in the namespace {only.Key}",
             "Permissions and quotas apply to a namespace: each of them can read the Secrets of the others, and use up their resources.",
             "kubectl create namespace NAME for each application, and apply its manifests with -n NAME");
     }
@@ -57,7 +57,7 @@ internal static class WorkloadChecks
             .Select(a => $"{a.Namespace}/{a.Spec!.ScaleTargetRef!.Name}").ToHashSet();
         var others = facts.Api.Deployments.Where(d => IsOfUser(d) && d.Spec?.Replicas > 0 && !scaled.Contains(d.Key)).ToList();
         if (others is not [{ Spec.Replicas: { } replicas } first, ..]) yield break;
-        yield return new Finding(Severity.Note, $"the number of replicas is fixed for {Names(others)}",
+        yield return new Finding($"the number of replicas is fixed for {Names(others)}",
             "If their load varies, they are too few at peak hours, and too many at night.",
             $"mk autoscale deployment {first.Name} -n {first.Namespace} --cpu=70% --min={replicas} --max={replicas * 3}");
     }

@@ -10,6 +10,15 @@ public sealed record Checkup
     /// <summary>The services and mounts that systemd lists as failed.</summary>
     public IReadOnlyList<string> FailedUnits { get => field ?? []; init; }
 
+    /// <summary>The mount units that the cluster's units require, and that are not active.</summary>
+    public IReadOnlyList<string> MissingMounts { get => field ?? []; init; }
+
+    /// <summary>Null if the machine's pods were not inspected, which needs root.</summary>
+    public IReadOnlyList<PodFault>? Pods { get; init; }
+
+    /// <summary>Null in the report of an older version.</summary>
+    public UplinkReport? Uplink { get; init; }
+
     /// <summary>The packages whose programs the cluster needs, and lacks.</summary>
     public IReadOnlyList<string> MissingPackages { get => field ?? []; init; }
 

@@ -17,11 +17,16 @@ public sealed class CheckupReader(LocalCluster cluster, TimeProvider time)
     {
         var disks = DiskProbe.ReadAsync(cluster.Paths, cancellationToken);
         var units = ReadFailedUnitsAsync(cancellationToken);
+        var mounts = ReadMissingMountsAsync(cancellationToken);
+        var pods = Task.Run(PodInspection.Read, cancellationToken);
         return new Checkup
         {
             Limits = await ReadLimitsAsync(cancellationToken).ConfigureAwait(false),
             Disks = await disks.ConfigureAwait(false),
             FailedUnits = await units.ConfigureAwait(false),
+            MissingMounts = await mounts.ConfigureAwait(false),
+            Pods = await pods.ConfigureAwait(false),
+            Uplink = Uplink.Read(cluster.Spec.RequireMachine().Address),
             MissingPackages = [.. DebianPackages.Missing(cluster.Plan).Where(p => p.IsRequired).Select(p => p.Package).Distinct()],
         };
     }
@@ -81,16 +86,33 @@ public sealed class CheckupReader(LocalCluster cluster, TimeProvider time)
 
     private async Task<IReadOnlyList<string>> ReadFailedUnitsAsync(CancellationToken cancellationToken)
     {
-        if (!cluster.Spec.RequireMachine().HasSystemd) return [];
+        var list = await AskSystemdAsync(["list-units", "--state=failed", "--plain", "--no-legend"], cancellationToken)
+            .ConfigureAwait(false);
+        return FailedUnitsIn(list, cluster.Processes.Select(process => process.Spec.Unit));
+    }
+
+    /// <summary>A mount whose device never appears has not failed, so each required mount is asked for its state.</summary>
+    private async Task<IReadOnlyList<string>> ReadMissingMountsAsync(CancellationToken cancellationToken)
+    {
+        var required = await AskSystemdAsync(["show", "--property=Requires", "--value", UnitFiles.Prepare], cancellationToken)
+            .ConfigureAwait(false);
+        var mounts = required.Split().Where(unit => unit.EndsWith(".mount", StringComparison.Ordinal) && unit != "-.mount").ToList();
+        if (mounts.Count == 0) return [];
+
+        var states = await AskSystemdAsync(["is-active", "--", .. mounts], cancellationToken).ConfigureAwait(false);
+        return [.. mounts.Zip(states.Split()).Where(mount => mount.Second is "failed" or "inactive").Select(mount => mount.First)];
+    }
+
+    private async Task<string> AskSystemdAsync(string[] arguments, CancellationToken cancellationToken)
+    {
+        if (!cluster.Spec.RequireMachine().HasSystemd) return "";
         try
         {
-            string[] arguments = ["list-units", "--state=failed", "--plain", "--no-legend"];
-            var list = await new SystemdHost().TryAsync(arguments, cancellationToken).ConfigureAwait(false);
-            return FailedUnitsIn(list.Output, cluster.Processes.Select(process => process.Spec.Unit));
+            return (await new SystemdHost().TryAsync(arguments, cancellationToken).ConfigureAwait(false)).Output;
         }
         catch (ClusterException)
         {
-            return []; // The disk with systemctl cannot be read, which has a report of its own.
+            return ""; // The disk with systemctl cannot be read, which has a report of its own.
         }
     }
 }

@@ -25,7 +25,7 @@ internal static class DiskProbe
         return await Task.WhenAll(disks.Select(disk => ReadAsync(disk.Key, disk.First(), cancellationToken))).ConfigureAwait(false);
     }
 
-    /// <summary>Finds the largest entry that has no large entry inside it.</summary>
+    /// <summary>Follows the largest entries down to the one whose space is not mostly that of a single entry inside it.</summary>
     /// <param name="usage">The output of <c>du --all --null --threshold</c>, in which a folder follows its contents.</param>
     internal static (string Path, long Bytes)? Largest(string usage)
     {
@@ -35,10 +35,21 @@ internal static class DiskProbe
                let parts = line.Split('\t', 2)
                select (parts[1], long.Parse(parts[0], CultureInfo.InvariantCulture)),
         ];
-        var own = entries.ConvertAll(entry => entry with { Bytes = entry.Bytes - InsideOf(entry.Path) });
-        return own.Count == 0 ? null : own.MaxBy(entry => entry.Bytes);
+        var paths = entries.Select(entry => entry.Path).ToHashSet();
+        var inside = entries.ToLookup(entry => Path.GetDirectoryName(entry.Path) is { } folder && paths.Contains(folder) ? folder : "");
+        if (!inside[""].Any()) return null;
 
-        long InsideOf(string folder) => entries.Where(entry => Path.GetDirectoryName(entry.Path) == folder).Sum(entry => entry.Bytes);
+        // Where the search has begun is no answer, so the first step is always taken.
+        var top = inside[""].MaxBy(entry => entry.Bytes);
+        var largest = top;
+        while (inside[largest.Path].Any())
+        {
+            var next = inside[largest.Path].MaxBy(entry => entry.Bytes);
+            if (largest != top && next.Bytes < largest.Bytes / 2) break;
+            largest = next;
+        }
+
+        return largest;
     }
 
     internal static DiskState StateOf(ToolResult write)

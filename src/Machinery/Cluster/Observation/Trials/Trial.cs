@@ -18,6 +18,9 @@ public enum TrialKind
 
     /// <summary>Asks a DNS server a question that it has to forward: the name servers of the root zone.</summary>
     Forward,
+
+    /// <summary>Connects to a port that is probably closed. A refusal passes, because it has come from the other end.</summary>
+    Knock,
 }
 
 /// <summary>Something that a node tries, to show that it works.</summary>
@@ -29,6 +32,15 @@ public sealed record Trial(TrialKind Kind, string Address, int Port, string? Pod
 
     /// <summary>The failure if the sender has no route to the address.</summary>
     public const string NoRoute = "no route";
+
+    /// <summary>A node runs no more trials than this for one request.</summary>
+    public const int MaxPerNode = 512;
+
+    /// <summary>The UID of the pod that has the address; null if there is none. The trial counts only while that pod runs.</summary>
+    public string? Target { get; init; }
+
+    /// <summary>Knocks at the port of the discard protocol.</summary>
+    public static Trial OfPod(string address, string uid) => new(TrialKind.Knock, address, 9) { Target = uid };
 
     public static Trial OfDns(ClusterSpec spec) => new(TrialKind.Lookup, spec.ClusterDns, 53);
 
@@ -45,6 +57,8 @@ public sealed record Trial(TrialKind Kind, string Address, int Port, string? Pod
     internal bool IsWithin(ClusterSpec spec, IEnumerable<KnownMachine> machines)
     {
         if (((Trial[])[OfDns(spec), OfUpstream(spec), OfService(spec)]).Contains(this with { Pod = null })) return true;
+        if (this is { Pod: null, Target: { } pod } && this == OfPod(Address, pod))
+            return IPAddress.TryParse(Address, out var podAddress) && IPNetwork.Parse(spec.PodCidr).Contains(podAddress);
         return this is { Pod: null, Kind: TrialKind.Connect or TrialKind.FreePort } && IPAddress.TryParse(Address, out var address)
             && (machines.Any(m => m.Address == Address) || Address == spec.Machine!.ApiAddress
                 || spec.Machine.LoadBalancerPool.Any(p => IPNetwork.Parse(p).Contains(address)));

@@ -3,7 +3,9 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Cluster.Model;
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Observation.Machines;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation.Trials;
@@ -13,9 +15,13 @@ namespace MiniKube.Machinery.Cluster.Observation.Trials;
 public sealed class TrialRunner(LocalCluster cluster, TimeProvider time)
 {
     private const int MaxAttempts = 3;
-    private const int MaxTrials = 256;
     private const int MaxText = 200;
-    private static readonly TimeSpan AttemptLimit = TimeSpan.FromSeconds(2);
+
+    /// <summary>An attempt that has had no answer for this long goes on, while the next one begins.</summary>
+    private static readonly TimeSpan AttemptInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The kernel accepts a connection however busy the machine is, but a name server needs CPU time to answer.</summary>
+    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(1.5), QueryLimit = TimeSpan.FromSeconds(3);
 
     /// <param name="node">The pid of a process in the node's network; null if this process is in it.</param>
     public Task<string?[]> RunAsync(IEnumerable<Trial> trials, int? node, CancellationToken cancellationToken) =>
@@ -38,22 +44,48 @@ public sealed class TrialRunner(LocalCluster cluster, TimeProvider time)
         return RunAsync(trials, null, trial => trial?.IsWithin(cluster.Spec, machines) == true, cancellationToken);
     }
 
-    private Task<string?[]> RunAsync(IEnumerable<Trial> trials, int? node, Func<Trial?, bool> admits,
-        CancellationToken cancellationToken) => Task.WhenAll(trials.Select((trial, i) =>
-            i < MaxTrials && admits(trial) ? TryAsync(trial, node, cancellationToken) : Task.FromResult<string?>(null)));
+    private Task<string?[]> RunAsync(IEnumerable<Trial> trials, int? node, Func<Trial?, bool> admits, CancellationToken cancellationToken)
+    {
+        var pods = new Lazy<ILookup<string, ProcessStat>>(PodProcesses.Read);
+        return Task.WhenAll(trials.Select((trial, i) =>
+            i < Trial.MaxPerNode && admits(trial) ? TryAsync(trial, node, pods, cancellationToken) : Task.FromResult<string?>(null)));
+    }
 
-    private async Task<string?> TryAsync(Trial trial, int? node, CancellationToken cancellationToken)
+    private async Task<string?> TryAsync(Trial trial, int? node, Lazy<ILookup<string, ProcessStat>> pods,
+        CancellationToken cancellationToken)
     {
         if (!IPAddress.TryParse(trial.Address, out var address) || trial.Port is < 1 or > ushort.MaxValue) return null;
         var target = new IPEndPoint(address, trial.Port);
         if (trial.Kind == TrialKind.FreePort) return IsListening(target) ? "in use" : "";
-        var pid = trial.Pod is null ? node : ProcessNetwork.FindInPod(trial.Pod);
-        if (trial.Pod is not null && pid is null) return null;
-        for (var attempt = 1; ; attempt++)
+
+        var sandboxes = ((string?[])[trial.Pod, trial.Target]).OfType<string>().Select(pod => pods.Value[pod].FirstOrDefault()).ToList();
+        if (sandboxes.Contains(null)) return null;
+
+        var pid = trial.Pod is null ? node : sandboxes[0]!.Pid;
+        var outcome = await RepeatAsync(trial.Kind, target, pid, cancellationToken).ConfigureAwait(false);
+
+        // A pod that has ended meanwhile has lost its network for a good reason.
+        return sandboxes.TrueForAll(sandbox => ProcessStat.Read(sandbox!.Pid) is { IsAlive: true }) ? outcome : null;
+    }
+
+    private async Task<string?> RepeatAsync(TrialKind kind, IPEndPoint target, int? pid, CancellationToken cancellationToken)
+    {
+        using var others = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var attempts = Enumerable.Range(0, MaxAttempts).Select(async earlier =>
         {
-            var outcome = await AttemptAsync(trial.Kind, target, pid, cancellationToken).ConfigureAwait(false);
-            if (string.IsNullOrEmpty(outcome) || attempt == MaxAttempts) return outcome;
+            await Task.Delay(earlier * AttemptInterval, time, others.Token).ConfigureAwait(false);
+            return await AttemptAsync(kind, target, pid, others.Token).ConfigureAwait(false);
+        });
+
+        string? outcome = null;
+        await foreach (var attempt in Task.WhenEach(attempts).ConfigureAwait(false))
+        {
+            outcome = await attempt.ConfigureAwait(false);
+            if (string.IsNullOrEmpty(outcome)) break;
         }
+
+        await others.CancelAsync().ConfigureAwait(false);
+        return outcome;
     }
 
     private async Task<string?> AttemptAsync(TrialKind kind, IPEndPoint target, int? pid, CancellationToken cancellationToken)
@@ -62,8 +94,8 @@ public sealed class TrialRunner(LocalCluster cluster, TimeProvider time)
         var isLookup = kind is TrialKind.Lookup or TrialKind.Forward;
         try
         {
-            using var socket = ProcessNetwork.Open(pid, target.AddressFamily, isLookup ? SocketType.Dgram : SocketType.Stream);
-            limit.CancelAfter(AttemptLimit);
+            using var socket = Open(pid, target.AddressFamily, isLookup ? SocketType.Dgram : SocketType.Stream);
+            limit.CancelAfter(isLookup ? QueryLimit : ConnectLimit);
             await socket.ConnectAsync(target, limit.Token).ConfigureAwait(false);
             if (!isLookup) return "";
             await socket.SendAsync(kind == TrialKind.Forward ? NameQuery.RootMessage() : NameQuery.Message(), limit.Token)
@@ -72,6 +104,10 @@ public sealed class TrialRunner(LocalCluster cluster, TimeProvider time)
             var length = await socket.ReceiveAsync(reply, limit.Token).ConfigureAwait(false);
             return kind == TrialKind.Forward ? NameQuery.RootFailureOf(reply.AsSpan(0, length))
                 : NameQuery.FailureOf(reply.AsSpan(0, length), IPAddress.Parse(cluster.Spec.KubernetesService));
+        }
+        catch (SocketException e) when (kind == TrialKind.Knock && e.SocketErrorCode == SocketError.ConnectionRefused)
+        {
+            return "";
         }
         catch (SocketException e)
         {
@@ -85,6 +121,13 @@ public sealed class TrialRunner(LocalCluster cluster, TimeProvider time)
         {
             return null;
         }
+    }
+
+    /// <param name="pid">A process in the network namespace of the socket; null for this process.</param>
+    private static Socket Open(int? pid, AddressFamily family, SocketType type)
+    {
+        var protocol = type == SocketType.Stream ? ProtocolType.Tcp : ProtocolType.Udp;
+        return pid is null ? new Socket(family, type, protocol) : NamespaceSockets.Open($"/proc/{pid}/ns/net", family, type, protocol);
     }
 
     private static bool IsListening(IPEndPoint target) => IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners()

@@ -1,0 +1,63 @@
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster.Observation.Checkups;
+using MiniKube.Machinery.Cluster.Observation.Trials;
+
+namespace MiniKube.Cli.Mk.Doctor.Checks;
+
+/// <summary>What each machine finds wrong with its own pods. A pod without a probe stays Ready through all of it.</summary>
+internal static class SandboxChecks
+{
+    public static IEnumerable<Finding> AreIntact(Facts facts) => [.. CutOff(facts), .. Stopped(facts), .. WithoutVolume(facts)];
+
+    public static string? Uninspected(Facts facts)
+    {
+        var unknown = Advice.List(facts.PodFaults.Where(node => node.Value is null).Select(node => node.Key));
+        if (unknown.Length > 0) return $"unknown for {unknown}, which needs sudo or an agent that inspects them";
+        return facts.Trials is null ? "their links cannot be tried now"
+            : ServiceChecks.Untried(facts.Trials.Where(result => result is { Trial.Kind: TrialKind.Knock, Obstacle: not null }));
+    }
+
+    /// <summary>The command that has pods replaced. A pod without a controller has to be created again by its owner.</summary>
+    public static string Restart(IReadOnlyList<Pod> pods, Facts facts)
+    {
+        var commands = pods.GroupBy(pod => pod.Namespace, pod => pod.Name)
+            .Select(names => $"kubectl delete pod -n {names.Key} {string.Join(' ', names.Distinct())}");
+        var bare = Advice.List(pods.Where(pod => pod.ControllerRef is null).Select(pod => pod.Key));
+        return facts.OnControlPlane() + string.Join(" && ", commands) + (bare.Length > 0 ? $"; then create {bare} again" : "");
+    }
+
+    private static IEnumerable<Finding> CutOff(Facts facts) =>
+        from result in facts.Trials ?? []
+        where result is { Trial: { Kind: TrialKind.Knock, Pod: null }, HasFailed: true }
+        join pod in facts.Objects!.Pods on result.Trial.Target equals pod.Uid
+        group pod by result.Node into pods
+        select new Finding($"pods on {pods.Key} are cut off from the network: {WorkloadChecks.Names([.. pods])}",
+            "They do not answer their own node. Another program may have taken down their links, or removed their routes.",
+            Restart([.. pods], facts)).At(pods.Key);
+
+    private static IEnumerable<Finding> Stopped(Facts facts) =>
+        from each in Faults(facts, PodFaultKind.Stopped)
+        group each by each.Node into faults
+        let pids = string.Join(' ', faults.Select(each => each.Fault.Pid).Distinct())
+        select new Finding($"processes of pods on {faults.Key} are stopped: {Advice.List(faults.Select(each => each.Pod.Key))}",
+            "A signal has stopped a container, or the runtime's shim above it. The container then does not work, or cannot be ended.",
+            $"{facts.On(faults.Key)}sudo kill -CONT {pids}").At(faults.Key);
+
+    private static IEnumerable<Finding> WithoutVolume(Facts facts) =>
+        from each in Faults(facts, PodFaultKind.LostVolume)
+        where each.Pod.IsActive
+        select new Finding($"the pod {each.Pod.Key} on {each.Node} has lost its volume at {Advice.Quote(each.Fault.Path)}",
+            "The folder has been deleted on the machine, so the pod can neither read nor create files there.",
+            Restart([each.Pod], facts)).At(each.Node);
+
+    /// <summary>A node speaks only for its own pods.</summary>
+    private static IEnumerable<(string Node, Pod Pod, PodFault Fault)> Faults(Facts facts, PodFaultKind kind) =>
+        from node in facts.PodFaults
+        from fault in node.Value ?? []
+        where fault?.Kind == kind && fault.Pid > 1
+        join pod in facts.Objects!.Pods on fault.Pod equals pod.Uid
+        where pod.Spec?.NodeName == node.Key && !pod.IsTerminal
+        select (node.Key, pod, fault);
+}

@@ -1,0 +1,52 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+
+namespace MiniKube.Machinery.Cluster.Observation.Checkups;
+
+/// <summary>How a machine is connected to its network.</summary>
+/// <param name="DownDevice">The device with the machine's address, if that device is down; otherwise null.</param>
+/// <param name="HasRoute">Whether the machine has a route to addresses outside its networks.</param>
+/// <param name="LastGateway">The gateway of its latest default route since the boot; null if it has had none.</param>
+public sealed record UplinkReport(string? DownDevice, bool HasRoute, string? LastGateway);
+
+/// <summary>Looks at this machine's link and default route, and sends no packet.</summary>
+public static class Uplink
+{
+    /// <summary>It does not survive a boot, so a machine that is meant to have no default route does not miss one.</summary>
+    private const string GatewayFile = "/run/mk-gateway";
+
+    /// <summary>Reserved for documentation (RFC 5737), so only a default route leads there.</summary>
+    private static readonly IPEndPoint Outside = new(IPAddress.Parse("203.0.113.1"), 9);
+
+    /// <summary>Records the present default gateway, if there is one.</summary>
+    public static void RememberGateway()
+    {
+        var gateways = NetworkInterface.GetAllNetworkInterfaces().SelectMany(device => device.GetIPProperties().GatewayAddresses);
+        var gateway = gateways.FirstOrDefault(each => each.Address.AddressFamily == AddressFamily.InterNetwork);
+        if (gateway is not null) File.WriteAllText(GatewayFile, gateway.Address.ToString());
+    }
+
+    internal static UplinkReport Read(string machineAddress)
+    {
+        var own = NetworkInterface.GetAllNetworkInterfaces().FirstOrDefault(device =>
+            device.GetIPProperties().UnicastAddresses.Any(each => each.Address.ToString() == machineAddress));
+        var isDown = own?.OperationalStatus is OperationalStatus.Down or OperationalStatus.LowerLayerDown;
+        return new UplinkReport(isDown ? own!.Name : null, HasRoute(), File.Exists(GatewayFile) ? File.ReadAllText(GatewayFile) : null);
+    }
+
+    /// <summary>To connect a UDP socket only looks up its route.</summary>
+    private static bool HasRoute()
+    {
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        try
+        {
+            socket.Connect(Outside);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+}
