@@ -121,7 +121,7 @@ public sealed class GuestTests(PackageFixture packages) : IAsyncLifetime
         Assert.Matches(@"^pod/retries-\w+\n$", ended.Output);
         Assert.Equal("", (await _guest.MustRunAsync("mk get jobs -o jsonpath={..succeeded}")).Output);
         await _guest.UntilAsync("mk get events --field-selector reason=Rebooted", "Node guest has been rebooted");
-        await _guest.UntilAsync("mk doctor", "✓ a name resolves on each node");
+        await _guest.UntilAsync("mk doctor --all", "✓ a name resolves on each node");
     }
 
     private async Task APodThatTakesAllMemoryIsEvictedAsync()

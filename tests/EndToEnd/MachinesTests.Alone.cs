@@ -118,7 +118,7 @@ public sealed partial class MachinesTests
         await EverythingWorksAsync(Address, diaries);
         await FetchKubeconfigAsync("m1");
         await _lab.UntilOutsideAsync("kubectl get nodes -o wide", Address);
-        await _lab.UntilAsync("m1", "mk doctor", "✓ a name resolves on each node", "✓ published addresses answer");
+        await _lab.UntilAsync("m1", "mk doctor --all", "✓ a name resolves on each node", "✓ published addresses answer");
 
         // The machine may be a clone, so the backups from the old address are those of another cluster.
         await _lab.UntilAsync("m1", "sudo mk doctor", "also has backups of cluster", $"({First})");

@@ -25,7 +25,7 @@ public sealed partial class MachinesTests
         await _lab.UntilAsync("m1", $"{installed}/mk apply -f {installed}/examples/web.yaml");
         await _lab.UntilAsync("m1", "kubectl create ingress web --class mk --rule '/*=web:80' || kubectl get ingress web");
         await TheIngressAnswersAsync(First);
-        await _lab.UntilAsync("m1", $"{installed}/mk doctor", "✓ a name resolves on each node");
+        await _lab.UntilAsync("m1", $"{installed}/mk doctor --all", "✓ a name resolves on each node");
         (await _lab.MustRunAsync("m1", $"sudo {installed}/mk store backups create")).MustSay("saved and proven");
         await _lab.MustRunAsync("m1", $"test -s {installed}/docs/start/install.md");
     }

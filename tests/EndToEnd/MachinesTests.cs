@@ -156,7 +156,7 @@ public sealed partial class MachinesTests(PackageFixture packages) : IAsyncLifet
         await _lab.UntilOutsideAsync(Nodes, "m1 Ready,m2 Ready,m3 Ready,m4 Ready\n");
         var port = await _lab.UntilOutsideAsync("kubectl -n shop get service frontend -o jsonpath='{..nodePort}'");
         await _lab.UntilOutsideAsync($"curl -sS -m 20 '{First}:{port.Output}/?orders'", "order-cake", "order-tea");
-        await _lab.UntilAsync("m1", "mk doctor", "carries small and large packets between all machines");
+        await _lab.UntilAsync("m1", "mk doctor --all", "✓ the pod network carries small and large packets between all machines");
     }
 
     /// <summary>The later steps only read orders. The other 14 pods would poll, be probed, and move with every lost machine.</summary>

@@ -64,7 +64,7 @@ public sealed class StockMachineTests(PackageFixture packages) : IAsyncLifetime
         await UntilAsync("sudo ls /var/lib/mk/backups", ".db.json");
         (await RunAsync("mk trace deployment/mk-dns -n kube-system")).MustSucceed().MustSay("store-1: commit");
         (await RunAsync("mk __complete kill st")).MustSay("store-1");
-        await UntilAsync("mk doctor", "✓ this machine can run the cluster");
+        await UntilAsync("mk doctor --all", "✓ this machine can run the cluster");
         (await RunAsync("mk kill store-1")).MustFail().MustSay("sudo mk kill store-1");
         (await RunAsync("sudo mk certs renew && sudo mk stop console && sudo mk start console")).MustSucceed();
         await UntilAsync("mk get nodes && kubectl get nodes && mk console", "#token=");

@@ -136,7 +136,9 @@ public sealed partial class MachineViewsTests
         var files = CertificateFiles.Read(paths);
         Directory.Delete(paths.Root, recursive: true);
         Assert.Equal(damaged, files.Select(f => f.Damaged).OfType<string>());
-        Advises(Of(M1) with { Now = DateTimeOffset.UtcNow, CertificateFiles = files }, $"{damaged[1]} is damaged", "mk up", "mk reset");
+        var facts = Of(M1) with { Now = DateTimeOffset.UtcNow, CertificateFiles = files };
+        Assert.Empty(Examination.Of(facts).Roots());
+        Advises(facts with { Api = null, ApiFailure = "no certificate" }, $"✗ {damaged[1]} is damaged", "mk up", "mk reset");
     }
 
     [Fact]
@@ -147,7 +149,7 @@ public sealed partial class MachineViewsTests
     {
         var (status, isHealthy) = StatusCommand.Describe(facts, hidesReasons: false);
         Assert.False(isHealthy);
-        foreach (var text in (string[])[status, Diagnosis.Text(Examination.Of(facts))])
+        foreach (var text in (string[])[status, Diagnosis.Text(Examination.Of(facts), listsAll: true)])
         {
             Assert.Contains(cause, text, StringComparison.Ordinal);
             Assert.Contains(fix, text, StringComparison.Ordinal);

@@ -113,7 +113,8 @@ public sealed partial class MachineViewsTests
 
     [Fact]
     public void The_checks_of_machines_are_not_shown_for_other_clusters() => Assert.DoesNotContain("all machines",
-        Diagnosis.Text(Examination.Of(new Facts { Kinds = MkKinds.Table, Now = DateTimeOffset.UnixEpoch })), StringComparison.Ordinal);
+        Diagnosis.Text(Examination.Of(new Facts { Kinds = MkKinds.Table, Now = DateTimeOffset.UnixEpoch }), listsAll: true),
+        StringComparison.Ordinal);
 
     [Theory]
     [InlineData("store-m2", "store-m2 is on another machine; type this on m2 (192.168.1.2): mk kill store-m2")]

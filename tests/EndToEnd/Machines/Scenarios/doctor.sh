@@ -10,7 +10,7 @@ finds() { # machine, pattern
 
 # A doctor that could not look has not seen the fault gone, so the check must have passed.
 passes() { # machine, name of the check
-  lab run "$1" 'sudo mk doctor' </dev/null >diagnosis 2>&1
+  lab run "$1" 'sudo mk doctor --all' </dev/null >diagnosis 2>&1
   cat diagnosis
   grep -qF "✓ $2" diagnosis
 }
