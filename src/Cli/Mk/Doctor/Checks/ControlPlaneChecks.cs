@@ -93,10 +93,15 @@ internal static partial class ControlPlaneChecks
             : Part.Process;
     }
 
+    /// <summary>A machine calls its own console just that.</summary>
+    private static string NameOf(ProcessStatus process) => process.Process.Name.EndsWith(process.Machine, StringComparison.Ordinal)
+        ? process.Process.Name
+        : $"{process.Process.Name}-{process.Machine}";
+
     private static Finding Unhealthy(List<ProcessStatus> same, Facts facts)
     {
         if (same is [var p])
-            return new Finding($"{p.Process.Name} is not healthy",
+            return new Finding($"{NameOf(p)} is not healthy",
                 p.LastFailure.Length == 0 ? p.Reason : $"{p.Reason}; it was restarted after: {p.LastFailure}",
                 Where(p) + (CommandIn(p.Reason) ?? $"mk logs {(p.Process.Kind == ProcessKind.Console ? "console" : p.Process.Name)}"))
             { Part = PartOf(p), Places = [facts.PlaceOf(p)] };
