@@ -73,8 +73,10 @@ public sealed class RunnerTests : IAsyncLifetime
         (await ReleaseAsync("", "long")).MustSucceed().MustSay("Not passed on this source yet: own-controllers, load, native,");
         Assert.Equal(["seeds", "etcd", "packages", "machines"], await RanAsync());
 
-        (await ReleaseAsync("", "")).MustFail().MustSay("✗ load").MustSay("18 passed, 1 failed");
-        Assert.Equal(["own-controllers", "load", "native", "native", "native", "upgrade", "cloud", "sick-disks", "remedies", "power-cuts"],
+        (await ReleaseAsync("", "")).MustFail().MustSay("✗ load").MustSay("20 passed, 1 failed");
+        Assert.Equal(
+            ["own-controllers", "load", "native", "native", "native", "upgrade", "cloud", "sick-disks", "remedies",
+                "breakages", "power-cuts"],
             await RanAsync());
 
         (await ReleaseAsync("touch artifacts/mended;", "")).MustSucceed().MustSay("All parts have passed");

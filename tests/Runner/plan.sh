@@ -119,7 +119,7 @@ plan() { # arguments of ./mk test
   local word
   for word; do
     case $word in
-      release | power-cuts | cloud | upgrade | sick-disks | remedies | coverage | native | load)
+      release | power-cuts | cloud | upgrade | sick-disks | remedies | breakages | coverage | native | load)
         echo "error: $word must come first; see ./mk test --help" >&2; return 1 ;;
       guest) plan_part guest || { echo "error: only the native executable is quick enough for the guest; run: sudo ./mk test native guest" >&2; return 1; } ;;
       *.cs) word=$(basename "$word"); plan_tests "${word%%.*}" ;;

@@ -38,8 +38,13 @@ print_stamp() { echo "$stamp" | timeout 1 tee "$1/fd/1"; } # process
 
 reads_stamp() { [[ $(ask_api "$1" "$objects/pods/witness-${2#m}0-0/log?tailLines=5") = *"$stamp"* ]]; } # machine of the API server, of the pod
 
-# Any response counts, so the witness needs to know nothing of the agent's protocol.
-agent_answers() { fetch "$(proc_of "$1")/1" "${credentials[@]}" "https://${addresses[$2]}:10260/"; } # from machine, to machine
+# A finished TLS handshake counts as an answer, so the witness needs to know nothing of the agent's protocol.
+agent_answers() { # from machine, to machine
+  local handshake_seconds
+  handshake_seconds=$(fetch "$(proc_of "$1")/1" "${credentials[@]}" --output /dev/null --write-out '%{time_appconnect}' \
+    "https://${addresses[$2]}:10260/")
+  [[ $handshake_seconds = *[1-9]* ]]
+}
 
 # The pod goes through the scheduler, and calls the Service by its name. It is deleted at once, so the doctor does not get it as a hint.
 starts_pod() { # machine
