@@ -2,9 +2,11 @@
 # shellcheck disable=SC2154,SC2034 # The variables are described in changes.sh.
 # Generators of faults in a machine's processes and files.
 
-# The machine's own services are among them, and the witness decides whether the cluster needs them.
+# The machine's own services are among them, and the witness decides whether the cluster needs them. Those that run only for a while after
+# a request are left out, or a seed would not always pick the same.
 running_services() {
-  on_machine "$machine" systemctl list-units --type service --state running --plain --no-legend | sed 's/\.service .*//' | sort
+  on_machine "$machine" systemctl list-units --type service --state running --plain --no-legend |
+    sed -E 's/\.service .*//; /^systemd-(timedated|hostnamed|localed)$/d' | sort
 }
 
 freeze_process() {

@@ -64,7 +64,7 @@ compare() {
 
 # Sets $remedy. Advice in words is followed by undoing the change.
 follow_remedy() {
-  local kind=command
+  local kind=command depth=all
   remedy=-
   [[ $verdict = harmed && $doctor_exit = 1 ]] || return 0
 
@@ -76,9 +76,10 @@ follow_remedy() {
   else
     kind=words
     undo_change
+    [[ $why = *store* ]] || depth=pods
   fi
   remedy=$kind:cured
-  wait_for_witness $healing_seconds all || remedy=$kind:not-cured
+  wait_for_witness $healing_seconds $depth || remedy=$kind:not-cured
   note_reading
 }
 

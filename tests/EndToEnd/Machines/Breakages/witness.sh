@@ -33,12 +33,18 @@ check() { # harm, command
   ! is_wanted "$1" || "${@:2}" >/dev/null 2>&1 || echo "$1" >>harms
 }
 
-twice() { "$@" || { sleep 0.5; "$@"; }; }
+# A single failure is no harm, because a client would retry. A suspected probe has already failed before.
+with_retry() { # command
+  ! "$@" || return 0
+  [ -z "$suspected" ] || return 1
+  sleep 0.5
+  "$@"
+}
 
-# Checks in the background. A single failure is no harm, because a client would retry.
+# Checks in the background.
 probe() { # harm, command
   is_wanted "$1" || return 0
-  check "$1" twice "${@:2}" &
+  check "$1" with_retry "${@:2}" &
 }
 
 observe_pods() { # machine
