@@ -2,15 +2,17 @@
 # shellcheck disable=SC2154 # The variables are those of `breakages`.
 # Looks into the machines and their pods through their namespaces. That costs little, and works however the cluster is broken.
 
-proc_of() { # machine: prints the path of its /proc
-  local init
-  read -r init _ <"$MK_LAB/$1/pid"
-  echo "/proc/$init/root/proc"
+# Prints the machine's process 1. The start time shows whether its pid now belongs to another process.
+init_of() { # machine
+  local init started fields
+  read -r init started <"$MK_LAB/$1/pid" && read -ra fields <"/proc/$init/stat" && [ "${fields[21]}" = "$started" ] && echo "$init"
 }
+
+proc_of() { echo "/proc/$(init_of "$1" || echo none)/root/proc"; } # machine: prints the path of its /proc
 
 on_machine() { # machine, command
   local init
-  read -r init _ <"$MK_LAB/$1/pid"
+  init=$(init_of "$1") || return 1
   nsenter --target "$init" --net --mount --pid env PATH=/usr/sbin:/usr/bin "${@:2}"
 }
 
