@@ -22,8 +22,8 @@ connects() { # process, address, port
 writes_volume() { in_container_of "$1" "head -c 65536 /dev/zero | timeout $probe_seconds dd of=/data/$stamp conv=fsync; rm /data/$stamp"; }
 
 resolves_names() { # process
-  in_container_of "$1" "timeout $probe_seconds sh -ec 'for _ in \$(seq $service_requests); do
-    nslookup -type=a witness.default.svc.cluster.local | grep -q 10.96.0.80; done'"
+  in_container_of "$1" "for _ in \$(seq $service_requests); do
+    timeout $probe_seconds nslookup -type=a witness.default.svc.cluster.local | grep -q 10.96.0.80; done"
 }
 
 # This address of the lab's router is in neither subnet, and the router drops packets that have the address of a pod.

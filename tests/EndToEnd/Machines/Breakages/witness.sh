@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # shellcheck disable=SC2154,SC2034 # The variables are shared with `breakages` and probes.sh.
 # The witness. It uses the cluster as its users do, and shares nothing with the doctor. This file has all its rules. Somebody is harmed if:
-#   1. a pod cannot write to its volume, resolve a name, call another pod or a Service, or reach the router;
+#   1. a pod cannot write to its volume, resolve a name, call another pod or a Service, or reach the router. The API's Service must also
+#      work for the add-ons, and for pods in the host network;
 #   2. a client cannot write, read a pod's new log line or read metrics through one of the API servers, or call a node port;
 #   3. a process of the cluster is stopped or frozen, even a standby: nothing would take over, or nothing would follow changes;
 #   4. an agent does not answer one of the other machines, which then cannot know how that machine is;
@@ -65,6 +66,7 @@ observe_pods() { # machine
   while read -r name pid _; do
     probe "the pod of $name on $1 cannot reach the API's Service" connects "$(proc_of "$1")/$pid" 10.96.0.1 443
   done <"servers-$1"
+  probe "a pod in the host network of $1 cannot reach the API's Service" connects "$(proc_of "$1")/1" 10.96.0.1 443
 }
 
 observe_clients() { # machine
