@@ -8,6 +8,7 @@ internal enum Part
     /// <summary>The address and the clock of the doctor's own machine.</summary>
     Identity,
     Link,
+    DefaultRoute,
     Membership,
     Mount,
 
@@ -38,7 +39,6 @@ internal enum Part
     ProcessHealth,
     Api,
     Node,
-    DefaultRoute,
     PodNetwork,
     Volume,
 
@@ -65,13 +65,13 @@ internal enum Part
 /// if it is listed for that part.</summary>
 internal static class Dependencies
 {
-    /// <summary>Nothing on a machine works without these.</summary>
-    private static readonly Part[] Foundations = [Identity, Link, Membership, Mount, Start, Disk];
+    /// <summary>Nothing on a machine works reliably without these.</summary>
+    private static readonly Part[] Foundations = [Identity, Link, DefaultRoute, Membership, Mount, Start, Disk];
 
     private static readonly Part[] OfPods = [NodeProcess, ProcessHealth, NodeObject, Node];
 
     /// <summary>A Service sends its clients to pods on any node.</summary>
-    private static readonly Part[] OfTraffic = [Link, Machine, NodeProcess, NodeObject, Node, PodNetwork, Sandbox];
+    private static readonly Part[] OfTraffic = [DefaultRoute, Machine, NodeProcess, NodeObject, Node, PodNetwork, Sandbox];
 
     /// <summary>Whether a fault of <paramref name="needed"/> explains one of <paramref name="part"/> on the same node.</summary>
     public static bool NeedsOnItsNode(this Part part, Part needed) => needed < part && (Foundations.Contains(needed) || part switch
@@ -85,10 +85,10 @@ internal static class Dependencies
         PodNetwork => needed is NodeProcess or NodeObject,
         Sandbox => needed is Volume,
         Addon or NewPods or PodEnd or Pod => needed is Software or Volume or Sandbox || OfPods.Contains(needed),
-        Services => needed is Connection or DefaultRoute,
+        Services => needed is Connection,
         Names => needed is Services,
-        Upstream => needed is DefaultRoute or Names,
-        Serving => needed is Connection or DefaultRoute or Services,
+        Upstream => needed is Names,
+        Serving => needed is Connection or Services,
         _ => false,
     });
 
@@ -96,7 +96,8 @@ internal static class Dependencies
     public static bool NeedsEverywhere(this Part part, Part needed) => needed < part && part switch
     {
         Start => needed is Mount,
-        ControlPlane => needed is Membership or Mount or Disk or Certificates or StoreData or StorePath,
+        ControlPlane => needed is DefaultRoute or Membership or Mount or Disk or Certificates or StoreData or StorePath,
+        Machine or Agent => needed is DefaultRoute,
         Services => OfTraffic.Contains(needed),
         Names or Upstream => needed is Addon || OfTraffic.Contains(needed),
         Addon or Webhook => needed is Machine or Node,

@@ -23,7 +23,8 @@ deploy_witness() {
 build_cluster() {
   rm -rf ready undo cluster
   mkdir cluster
-  lab start --economize --package package.deb "${machines[@]}"
+  # The first start runs mmdebstrap, whose shell cannot use descriptors above 9.
+  lab start --economize --package package.deb "${machines[@]}" 3>&- 4>&-
   create_cluster
   record_cluster_processes
   deploy_witness
