@@ -18,9 +18,15 @@ public static partial class Problems
             where !down.Contains($"kubelet-{node.Name}")
             from strain in NodeStrain.Of(node)
             orderby node.Name
-            group node.Name by strain into nodes
-            select new Problem(Title([.. nodes], nodes.Key), nodes.Key.Effect, "The control plane, and the other nodes.", "")
-            { Id = "node " + nodes.Key.Text, IsOutage = true, RepairElsewhere = nodes.Key.Remedy };
+            group node by strain into nodes
+            select new Problem(Title([.. nodes.Select(n => n.Name)], nodes.Key), nodes.Key.Effect,
+                "The control plane, and the other nodes.", "")
+            {
+                Id = "node " + nodes.Key.Text,
+                IsOutage = true,
+                RepairElsewhere = nodes.Key.Remedy,
+                Since = nodes.Min(nodes.Key.SinceOn) ?? default,
+            };
         return strained.Concat(view.Machines.Where(m => m is { LacksNode: true, IsDown: false }).Select(m =>
             new Problem($"{m.Name} has no Node", "It gets no pods, and no traffic of other machines.", "The other machines.", "")
             { Id = "no node " + m.Name, IsOutage = true, RepairElsewhere = $"on {m.Name}: sudo mk up" }));

@@ -21,7 +21,7 @@ public static partial class Problems
         var problem = new Problem($"{dead.Count} nodes are dead: {NodeSummary.Names(dead)}",
             "No pod of them starts, changes or ends. They are NotReady after 50 seconds, and after 5 more minutes evictions begin.",
             WithoutDeadNodes, areFew ? Repair(dead) : "")
-        { Id = "nodes", IsOutage = true, RepairElsewhere = areFew ? "" : "mk up" };
+        { Id = "nodes", Since = dead.Min(node => node.StateSince) ?? default, IsOutage = true, RepairElsewhere = areFew ? "" : "mk up" };
         return [problem];
     }
 
@@ -36,5 +36,5 @@ public static partial class Problems
         Of(processes, ProcessKind.SimulatedNode).Where(IsEnded).Select(node => new Problem($"{node.Process.Name} is dead",
             "No pod of it starts, changes or ends. It is NotReady after 50 seconds, and after 5 more minutes its pods are evicted.",
             WithoutDeadNodes, Repair([node]))
-        { Id = $"node/{node.Process.Name}", IsOutage = true });
+        { Id = $"node/{node.Process.Name}", Since = CausedAt([node]), IsOutage = true });
 }

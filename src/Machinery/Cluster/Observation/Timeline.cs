@@ -15,6 +15,9 @@ internal sealed class Timeline
     private readonly HashSet<string> _terms = [];
     private readonly Dictionary<ProcessKind, int?> _leaders = [];
     private readonly Dictionary<string, (DateTimeOffset Time, double Count)> _refusals = [];
+
+    /// <summary>The IDs of the problems that the first state has shown without their beginning.</summary>
+    private readonly HashSet<string> _mayBeOlder = [];
     private Dictionary<string, Problem> _problems = [];
     private bool _hasBegun;
 
@@ -28,6 +31,7 @@ internal sealed class Timeline
         var together = processes.ToLookup(p => isSummary && NodeSummary.IsNode(p));
         List<Change> changes = [.. ChangesOf(together[false]), .. NodeSummary.Combine(ChangesOf(together[true]))];
         var problems = (isSummary ? Problems.Summarize(processes) : Problems.Find(processes))
+            .Select(p => IsCauseNew(p, processes) ? p : p with { Since = default })
             .Concat(ofNodes ?? []).OrderByDescending(p => p.IsOutage)
             .Select(p => p with { Since = Known(p)?.Since ?? FirstSeen(p) }).ToList();
         changes.AddRange(Outages(time, problems));
@@ -39,8 +43,20 @@ internal sealed class Timeline
 
         IEnumerable<Change> ChangesOf(IEnumerable<ProcessStatus> some) => some.SelectMany(p => OfProcess(time, p));
 
-        DateTimeOffset FirstSeen(Problem problem) => _hasBegun || problem.Since == default ? time : problem.Since;
+        DateTimeOffset FirstSeen(Problem problem)
+        {
+            // The clock of another machine may be ahead.
+            var isKnown = problem.Since != default && problem.Since <= time;
+            if (isKnown || _hasBegun) _mayBeOlder.Remove(problem.Id);
+            else _mayBeOlder.Add(problem.Id);
+            return isKnown ? problem.Since : time;
+        }
     }
+
+    /// <summary>Whether no earlier state has shown the cause. Simulated nodes are listed only after the first state, however long they
+    /// have been dead. A cause that was seen without the problem does not say when the problem began.</summary>
+    private bool IsCauseNew(Problem problem, IReadOnlyList<ProcessStatus> processes) => !_hasBegun
+        || processes.Any(p => p.StateSince == problem.Since && _last.GetValueOrDefault(p.Process.Name)?.StateSince != problem.Since);
 
     /// <summary>The same problem as it was last seen. One that gets worse is another one.</summary>
     private Problem? Known(Problem problem) =>
@@ -120,9 +136,12 @@ internal sealed class Timeline
     private IEnumerable<Change> Outages(DateTimeOffset time, List<Problem> problems)
     {
         foreach (var problem in problems.Where(p => p.IsOutage && Known(p) is null))
-            yield return new Change(time, ChangeKind.Outage, "", problem.Title);
+            yield return new Change(problem.Since, ChangeKind.Outage, "", problem.Title);
         var lasting = problems.Where(p => p.IsOutage).Select(p => p.Id).ToHashSet(StringComparer.Ordinal);
         foreach (var over in _problems.Values.Where(p => p.IsOutage && !lasting.Contains(p.Id)))
-            yield return new Change(time, ChangeKind.Recovery, "", $"Over after {(time - over.Since).TotalSeconds:0} s: {over.Title}");
+        {
+            var duration = $"{(_mayBeOlder.Contains(over.Id) ? "at least " : "")}{(time - over.Since).TotalSeconds:0} s";
+            yield return new Change(time, ChangeKind.Recovery, "", $"Over after {duration}: {over.Title}");
+        }
     }
 }

@@ -40,6 +40,10 @@ public sealed record NodeStrain(string Text, string Effect, string Remedy)
     /// <summary>The texts in one phrase; empty if there are none.</summary>
     public static string Describe(IEnumerable<NodeStrain> strains) => string.Join(" and ", strains.Select(s => s.Text));
 
+    /// <summary>When the node has begun to report this; null if it does not say.</summary>
+    internal DateTimeOffset? SinceOn(Node node) =>
+        node.Status?.Conditions?.Where(c => Of(c).Contains(this)).Min(c => c.LastTransitionTime?.Value);
+
     /// <summary>No more of a node than <see cref="Of(Node)"/> and its readiness need.</summary>
     internal static Node Essentials(Node node) => new()
     {
@@ -51,7 +55,13 @@ public sealed record NodeStrain(string Text, string Effect, string Remedy)
                 .. from c in node.Status?.Conditions ?? []
                    let isStrain = Of(c).Length > 0
                    where isStrain || c.Type == "Ready"
-                   select new NodeCondition { Type = c.Type, Status = c.Status, Message = isStrain ? c.Message : null },
+                   select new NodeCondition
+                   {
+                       Type = c.Type,
+                       Status = c.Status,
+                       Message = isStrain ? c.Message : null,
+                       LastTransitionTime = isStrain ? c.LastTransitionTime : null,
+                   },
             ],
         },
     };

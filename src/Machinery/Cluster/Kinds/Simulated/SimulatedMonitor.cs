@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
@@ -24,8 +25,9 @@ internal sealed class SimulatedMonitor(LocalCluster cluster) : LocalMonitor(clus
 
     public override string? ConnectionTarget(string address, int port) => null;
 
+    /// <summary>Unlike the default reader, this one keeps the managed fields, which say when a node was killed.</summary>
     public override IViewSource? Watch(KubeClient? admin, bool includesOtherMachines) =>
-        new NodeWatch(new InformerFactory(admin!, NullLoggerFactory.Instance, Cluster.Time));
+        new NodeWatch(new InformerFactory(admin!, NullLoggerFactory.Instance, Cluster.Time, new ObjectReader()));
 
     private sealed class NodeWatch(InformerFactory informers) : IViewSource
     {
