@@ -44,6 +44,16 @@ public sealed class DeviceInventoryTests
 
     private static T Parse<T>(string json) => ApiJson.Deserialize<T>(Encoding.UTF8.GetBytes(json.Replace('\'', '"')));
 
+    [Fact]
+    public void The_list_has_the_devices_that_the_card_leaves_out()
+    {
+        _inventory.Change(null, new NodeView("n", "True", false, ""));
+        AddSlice(1, string.Join(", ", Enumerable.Range(0, 70).Select(n => $"{{'name': 'gpu-{n}'}}")));
+
+        Assert.Equal((64, true), (Group().Devices.Count, _inventory.View().Nodes[0].HasMoreDevices));
+        Assert.Equal(70, ObjectLists.Find(_inventory, [], "devices", "node:n", 0)!.Count);
+    }
+
     private DeviceGroup Group() => Assert.Single(_inventory.View().Nodes[0].Devices!);
 
     private void AddNode(string status) =>

@@ -17,6 +17,31 @@ public sealed class LargeClusterTests
     }
 
     [Fact]
+    public void Each_node_has_its_count_and_its_pods_that_are_not_well_however_many_there_are()
+    {
+        var inventory = Inventory(20, podsOnEach: 100);
+        inventory.Change(PodOf(9, 99), PodOf(9, 99) with { Ready = false });
+
+        var view = inventory.View();
+        Assert.Equal(2000, view.PodCount);
+        Assert.All(view.Nodes, node => Assert.Equal((100, 7), (node.PodCount, view.Pods.Count(pod => pod.Node == node.Name))));
+        Assert.Contains(view.Pods, pod => pod.Name == "web-9-99");
+    }
+
+    [Theory]
+    [InlineData("pods", "", 0, 180, 50)]
+    [InlineData("pods", "node:node-1", 0, 6, 6)]
+    [InlineData("pods", "node:", 0, 0, 0)]
+    [InlineData("pods", "DEFAULT/web-2- running", -1, 6, 6)]
+    [InlineData("pods", "", int.MaxValue, 180, 30)]
+    [InlineData("nodes", "node-3", 0, 2, 2)]
+    public void Lists_are_searched_and_come_in_pages(string kind, string search, int offset, int count, int items)
+    {
+        var page = ObjectLists.Find(Inventory(30, podsOnEach: 6), [], kind, search, offset)!;
+        Assert.Equal((count, items), (page.Count, page.Items.Count));
+    }
+
+    [Fact]
     public void The_counts_follow_each_change()
     {
         var inventory = Inventory(30, podsOnEach: 2);
@@ -71,7 +96,8 @@ public sealed class LargeClusterTests
         Assert.Equal([Entry.Text, Entry.Text, "other"], digest.Take().Select(e => e.Text));
 
         time.Advance(TimeSpan.FromMinutes(1));
-        Assert.Equal($"998 more Events, such as: {Entry.Text}", Assert.Single(digest.Take()).Text);
+        Assert.Equal($"998 more Events (`mk get events -A` lists them), such as: {Entry.Text}",
+            Assert.Single(digest.Take()).Text);
         Assert.False(digest.IsCounting);
     }
 

@@ -29,7 +29,7 @@ public sealed class ProcessCommandsTests
     {
         var feed = new ClusterFeed(new ConsoleOptions(), new OpenPages(), TimeProvider.System, NullLogger.Instance);
         feed.Show("""
-            {"verbs": [], "changes": [], "machines": [{}, {}], "processes": [
+            {"time": "2026-01-01T00:00:00Z", "problems": [], "verbs": [], "changes": [], "machines": [{}, {}], "processes": [
               {"name": "store-m1", "kind": "store", "node": "m1", "remote": false},
               {"name": "proxy-m2", "kind": "proxy", "node": "m2", "remote": true, "numbers": {"connections to 10.244.0.2:80": 7}}]}
             """);

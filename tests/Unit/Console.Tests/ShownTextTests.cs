@@ -18,8 +18,8 @@ public sealed class ShownTextTests
     [Fact]
     public void Pages_get_little_of_a_large_status()
     {
-        var view = ObjectsView.Of([NodeView.Of(new() { Status = new() { Conditions = [new() { Type = "Ready", Status = Long }] } })],
-            [PodView.Of(new() { Status = new() { Reason = Long } })]);
+        var view = new ObjectsView([NodeView.Of(new() { Status = new() { Conditions = [new() { Type = "Ready", Status = Long }] } })],
+            [PodView.Of(new() { Status = new() { Reason = Long, Message = Long } })]);
         Assert.InRange(JsonSerializer.Serialize(view, ConsoleJson.Default.ObjectsView).Length, 1, 20_000);
     }
 }

@@ -70,9 +70,9 @@ public sealed class TrafficTests
             Ports = [new EndpointPort { Port = 8080 }],
             Endpoints = [new Endpoint { Addresses = ["10.244.1.2"], TargetRef = new ObjectReference { Name = "web-1" } }],
         };
-        var shown = ServiceView.Of(
+        var shown = ServiceView.Drawn(ServiceView.AllOf(
             [Of("kube-system", "dns"), Of("shop", "db"), Of("shop", "web", 30080), Of("default", "kubernetes", hasSelector: false)],
-            [slice]);
+            [slice]));
         Assert.Equal(["shop/web", "shop/db", "kube-system/dns"], shown.Select(s => s.Key));
         var endpoint = Assert.Single(shown.SelectMany(s => s.Endpoints));
         Assert.Equal(("shop/web-1", "10.244.1.2:8080"), (endpoint.Pod, endpoint.Addresses.Single()));

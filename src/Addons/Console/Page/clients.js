@@ -1,5 +1,5 @@
 // What clients see: the requests that the console sends itself, and the traffic of the Services.
-import { h, s, set, setText, sync } from './dom.js';
+import { h, plain, s, set, setText, sync } from './dom.js';
 import { count, latency, rate } from './format.js';
 
 const TICKS = 30;
@@ -33,7 +33,8 @@ function showService(box, { key, endpoints, ready, total }, history) {
   const traffic = history.trafficOf(endpoints);
   setText(box.querySelector('.pods'), `${count(ready)}/${count(total)}`);
   set(box.querySelector('.pods'), 'data-short', ready < total || !ready);
-  setText(box.querySelector('.rate'), traffic ? `${rate(traffic)} conn/s` : 'no traffic');
+  setText(box.querySelector('.rate'), !ready ? 'no ready pod' : traffic ? `${rate(traffic)} conn/s` : 'no traffic');
+  set(box.querySelector('.rate'), 'data-short', !ready);
   set(box, 'data-flows', traffic > 0);
   showClient(box.lastChild, key, history, SERVICE_OVERDUE);
 }
@@ -50,7 +51,7 @@ function showClient(row, name, history, overdue) {
 
 function judge(outcome, now, overdue) {
   if (!outcome) return {};
-  if (outcome.error) return { state: 'down', text: 'fail', error: outcome.error };
+  if (outcome.error) return { state: 'down', text: 'fail', error: plain(outcome.error) };
   if (Date.parse(now) - Date.parse(outcome.sent) - outcome.seconds * 1000 > overdue) return { state: 'warning', text: 'wait' };
   return outcome.isStale ? { state: 'warning', text: 'cached' } : { state: 'ok', text: latency(outcome.seconds) };
 }

@@ -1,5 +1,5 @@
 // What is known of the selected process, and the commands that break or repair it.
-import { h, s, set, setText, sync } from './dom.js';
+import { h, s, set, setProse, setText, sync } from './dom.js';
 import { bytes, condition, count, isSimulatedNode, latency, rate, role, span } from './format.js';
 import { address } from './session.js';
 
@@ -55,7 +55,8 @@ export class Details {
   select(name, process) {
     this.name = name;
     this.root.hidden = !name;
-    this.log.textContent = this.result.textContent = '';
+    this.log.textContent = '';
+    setProse(this.result, '');
     clearTimeout(this.timer);
     const hasNoLog = process && (process.remote || isSimulatedNode(process));
     if (name && !hasNoLog) this.readLog(name, -1);
@@ -66,7 +67,7 @@ export class Details {
     this.commands.hidden = this.history.isPast;
     set(this.root, 'data-state', condition(process));
     setText(this.title, process.name);
-    setText(this.reason, process.reason);
+    setProse(this.reason, process.reason);
     sync(this.facts, facts(process, this.history), f => f[0], ([name]) => h('div', {}, h('dt', {}, name), h('dd')), (e, f) => setText(e.lastChild, f[1]));
     sync(this.charts, charts(process, this.history), c => c.title, c => h('figure', {}, h('figcaption', {}, c.title), chart()), (e, c) => draw(e.lastChild, c.values));
     const others = view.processes.filter(p => p.name !== this.name && !p.remote).map(p => p.name);
@@ -97,7 +98,7 @@ export class Details {
   report(name, { exitCode, output }) {
     if (name !== this.name) return;
     set(this.result, 'data-failed', exitCode !== 0);
-    setText(this.result, output);
+    setProse(this.result, output);
   }
 
   async readLog(name, after) {

@@ -2,9 +2,16 @@
 import { h, set, setText, sync } from './dom.js';
 import { count } from './format.js';
 
-export function showDevices(card, groups = []) {
-  if (!card.parts.devices) card.parts.more.after(card.parts.devices = h('div', { class: 'devices' }));
-  sync(card.parts.devices, groups, group => group.name, createGroup, updateGroup);
+export function showDevices(card, node, openList) {
+  const { parts } = card;
+  if (!parts.devices) {
+    const onclick = () => openList('devices', `node:${card.ariaLabel}`);
+    parts.devices = h('div', { class: 'devices' });
+    parts.allDevices = h('button', { type: 'button', class: 'link', onclick }, 'All devices');
+    parts.more.after(parts.devices, parts.allDevices);
+  }
+  sync(parts.devices, node?.devices ?? [], group => group.name, createGroup, updateGroup);
+  parts.allDevices.hidden = !node?.hasMoreDevices;
 }
 
 function createGroup({ name }) {

@@ -1,17 +1,17 @@
 // The architecture: clients above, the store below. Lines are TCP connections that are open.
-import { h, set, setText, sync } from './dom.js';
+import { h, plain, set, setText, sync } from './dom.js';
 import { condition, count, isSimulated, isSimulatedNode, latency, plural, rate, role } from './format.js';
+import { BrokenPaths } from './broken-paths.js';
 import { Clients } from './clients.js';
 import { showDevices } from './devices.js';
 import { Lines } from './lines.js';
 import { Machines } from './machines.js';
 import { Overview } from './overview.js';
-
-const MAX_PODS = 7;
-const MAX_PENDING = 3;
+import { Unscheduled } from './unscheduled.js';
 
 export class Diagram {
-  constructor(root, select, show, openTrace) {
+  constructor(root, select, show, openTrace, openList) {
+    this.openList = openList;
     this.openTrace = openTrace;
     this.onSelect = select;
     this.boxes = new Map();
@@ -31,9 +31,12 @@ export class Diagram {
     this.overview = new Overview(group('overview', 'Nodes and pods', 'too many to draw each one'), this, show);
     this.overview.show(null);
     this.root = root;
-    this.pending = h('p', { class: 'pending' });
-    this.loops.after(this.pending);
+    this.allServices = h('button', { type: 'button', class: 'link', onclick: () => openList('services', '') });
+    root.querySelector('.services h2').append(this.allServices);
+    this.unscheduled = new Unscheduled(this);
+    root.append(this.unscheduled.root);
     this.lines = new Lines(root);
+    this.brokenPaths = new BrokenPaths(root);
   }
 
   show(view, objects, history) {
@@ -44,7 +47,11 @@ export class Diagram {
     this.overview.show(objects, history);
     if (view.machines.length) this.machines.show(view, objects, history);
     else this.showLayers(view, objects, history);
+    const hasMoreServices = objects?.serviceCount > objects?.services.length;
+    setText(this.allServices, hasMoreServices ? `List ${plural(objects.serviceCount, 'Service')}` : '');
+    this.unscheduled.show(objects);
     this.lines.show(view, flows(objects, history));
+    this.brokenPaths.show(view);
   }
 
   /** A simulated cluster has one process instead of the layers, and no traffic. */
@@ -52,7 +59,6 @@ export class Diagram {
     this.isSimulated = true;
     set(this.root, 'data-simulated', true);
     setText(this.root.querySelector('.services small'), 'with their ready pods');
-    this.nodes.after(this.pending);
   }
 
   showLayers(view, objects, history) {
@@ -90,7 +96,7 @@ export class Diagram {
     const state = condition(process);
     set(box, 'data-state', state);
     set(box, 'data-role', state === 'ok' ? role(process) : null);
-    set(box, 'title', process.reason || null);
+    set(box, 'title', plain(process.reason) || null);
     setText(box.parts.name, isSimulatedNode(process) ? 'simulated kubelet' : process.node ? shortName(process) : process.name);
     setText(box.parts.badge, state === 'ok' ? role(process) : state === 'warning' ? weakness(process) : process.state);
     set(box, 'aria-label', process.node ? `${process.name}, ${state === 'warning' ? 'unhealthy' : process.state}` : null);
@@ -105,7 +111,6 @@ export class Diagram {
       this.updateNode(card, name, objects, history);
     });
     set(this.nodes, 'data-many', names.length > 4);
-    this.showPending(this.pending, objects);
   }
 
   /** What the API says of a node and its pods. */
@@ -114,8 +119,8 @@ export class Diagram {
     const trafficOf = pod => history.trafficOf(endpoints.filter(e => e.pod === `${pod.namespace}/${pod.name}`));
     const pods = podsOf(objects, name);
     const node = objects?.nodes.find(o => o.name === name);
-    showDevices(card, node?.devices);
-    this.showNode(card, this.stateOf(node), pods.slice(0, pods.length > MAX_PODS ? MAX_PODS - 1 : MAX_PODS), pods.length, trafficOf);
+    showDevices(card, node, this.openList);
+    this.showNode(card, this.stateOf(node), pods, node?.podCount ?? 0, trafficOf);
   }
 
   stateOf(node) { return !node ? '' : node.ready !== 'True' ? 'NotReady' : node.unschedulable ? 'cordoned' : 'Ready'; }
@@ -127,13 +132,12 @@ export class Diagram {
     sync(card.parts.pods, pods, p => `${p.namespace}/${p.name}`,
       pod => h('li', {}, h('i', { class: 'dot' }), this.createPod(pod), h('small')), (item, pod) => this.updatePod(item, pod, trafficOf(pod)));
     setText(card.parts.more, podCount > pods.length ? `and ${plural(podCount - pods.length, 'more pod')}` : podCount ? '' : 'no pods');
+    card.parts.more.disabled = podCount === 0;
   }
 
-  showPending(note, objects) {
-    const waiting = podsOf(objects, '');
-    if (!note.firstChild) note.append(h('span'), h('span'));
-    setText(note.firstChild, waiting.length ? `${plural(waiting.length, 'pod')} not scheduled yet` : '');
-    sync(note.lastChild, waiting.slice(0, MAX_PENDING), p => `${p.namespace}/${p.name}`, pod => this.createPod(pod));
+  /** Leads to all pods of a node. */
+  createMore(node) {
+    return h('button', { type: 'button', class: 'link more-pods', onclick: () => this.openList('pods', `node:${node}`) });
   }
 
   createPod(pod) {
@@ -141,7 +145,7 @@ export class Diagram {
   }
 
   createNode(name) {
-    const parts = { state: h('span', { class: 'badge' }), agents: h('div', { class: 'agents' }), pods: h('ul'), more: h('p', { class: 'more' }) };
+    const parts = { state: h('span', { class: 'badge' }), agents: h('div', { class: 'agents' }), pods: h('ul'), more: this.createMore(name) };
     const card = h('section', { class: 'node', 'aria-label': name }, h('h3', { onclick: () => this.onSelect(this.isSimulated ? name : `kubelet-${name}`) }, name, parts.state), parts.agents, parts.pods, parts.more);
     card.dataset.node = name;
     card.parts = parts;
@@ -160,9 +164,7 @@ export class Diagram {
 /** Inside the card of its node, a process needs no more than its kind. */
 const shortName = ({ name, node }) => name.endsWith(`-${node}`) ? name.slice(0, -node.length - 1) : name;
 
-const isSystem = pod => Number(pod.namespace === 'kube-system');
-
-const podsOf = (objects, node) => (objects?.pods ?? []).filter(p => p.node === node).sort((a, b) => isSystem(a) - isSystem(b));
+const podsOf = (objects, node) => (objects?.pods ?? []).filter(p => p.node === node);
 
 const factsOf = ({ name, kind, node, numbers, components }, history) =>
   kind === 'host' ? [components.join(', '), `${rate(history.rateOf(name))} requests/s`, `${count(numbers.watches ?? 0)} watches`]

@@ -31,6 +31,18 @@ export function setText(element, text) {
   if (element.textContent !== text) element.textContent = text;
 }
 
+/** The parts of a text, with what stands between two backticks as code. A backtick without a partner stays. */
+export const prose = text => text.split(/`([^`]+)`/).map((part, i) => i % 2 ? h('code', {}, part) : part);
+
+/** The same for an attribute, which cannot have elements. */
+export const plain = text => text.replace(/`([^`]+)`/g, '$1');
+
+export function setProse(element, text) {
+  if (element.prose === text) return;
+  element.prose = text;
+  element.replaceChildren(...prose(text));
+}
+
 /** Keeps one child for each item: creates, updates, orders and removes them. */
 export function sync(parent, items, keyOf, create, update) {
   const known = parent.known ??= new Map();

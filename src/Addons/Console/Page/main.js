@@ -4,6 +4,7 @@ import { isSimulated, isSimulatedNode, plural, rate, total } from './format.js';
 import { History } from './history.js';
 import { Diagram } from './diagram.js';
 import { Details } from './details.js';
+import { List } from './list.js';
 import { Status } from './status.js';
 import { Timeline } from './timeline.js';
 import { Tour } from './tour.js';
@@ -14,8 +15,9 @@ const MAX_SILENCE = 6000;
 
 const byId = id => document.getElementById(id);
 const history = new History();
-const status = new Status(byId('status'), run);
-const diagram = new Diagram(byId('diagram'), select, show, openTrace);
+const status = new Status(byId('status'), run, () => timeline.resume());
+const diagram = new Diagram(byId('diagram'), select, show, openTrace, openList);
+const list = new List(byId('list'), history, openTrace);
 const trace = new Trace(byId('trace'), byId('diagram'));
 const details = new Details(byId('details'), history, run, () => select(null));
 const timeline = new Timeline(byId('timeline'), history, show);
@@ -33,8 +35,15 @@ function openTrace(pod) {
   trace.open(pod);
 }
 
+function openList(kind, search) {
+  if (selected) select(selected);
+  trace.close();
+  list.open(kind, search);
+}
+
 function select(name) {
   trace.close();
+  list.close();
   const before = selected;
   selected = name === selected ? null : name;
   diagram.select(selected);
@@ -54,7 +63,7 @@ function show() {
   if (!view) return;
   tour.shell = view.shell;
   byId('drills').hidden = view.machines.length > 0 || isSimulated(view);
-  status.show(view, history.isPast);
+  status.show(history.shown, history);
   diagram.show(view, objects, history);
   trace.shell = view.shell;
   if (trace.isOpen) trace.marker.draw();
@@ -68,7 +77,7 @@ function show() {
     isSimulated(view) && 'simulated',
     `${processes.filter(p => p.state === 'running').length} of ${processes.length} processes run`,
     objects?.summary ? `${plural(total(objects.summary.nodes), 'node')}, ${plural(total(objects.summary.pods), 'pod')}`
-      : objects && `${plural(objects.nodes.length, 'node')}, ${plural(objects.pods.length + objects.omitted, 'pod')}`,
+      : objects && `${plural(objects.nodes.length, 'node')}, ${plural(objects.podCount, 'pod')}`,
     `${rate(requests)} requests/s`,
   ].filter(Boolean).join(' · '));
 }
@@ -95,7 +104,10 @@ function connect() {
     timeline.add(JSON.parse(e.data), isFirst);
     isFirst = false;
   });
-  updates.onopen = () => isFirst = true;
+  updates.onopen = () => {
+    isFirst = true;
+    history.loadTimes().then(() => timeline.moved());
+  };
   updates.onerror = () => status.disconnected(updates.readyState === EventSource.CLOSED);
 }
 
@@ -109,13 +121,14 @@ byId('theme').addEventListener('click', () => {
   setTheme(isDark ? 'light' : 'dark');
 });
 if (localStorage.getItem('theme')) setTheme(localStorage.getItem('theme'));
+byId('find').addEventListener('click', () => openList('pods', ''));
 byId('drills').addEventListener('click', () => {
   if (selected) select(selected);
   trace.close();
   tour.showList();
 });
 addEventListener('keydown', e => {
-  if (e.key === 'Escape' && !document.querySelector('dialog[open]')) trace.close();
+  if (e.key === 'Escape' && !document.querySelector('dialog[open]')) (trace.isOpen ? trace : list).close();
   if (e.key === 'Escape' && selected && !tour.dialog.open) select(selected);
 });
 connect();

@@ -1,5 +1,5 @@
 // Mysteries: choose one, read the report, ask for hints, and check the repair. While one is unsolved, it covers the rest of the page.
-import { h, set } from './dom.js';
+import { h, plain, prose, set } from './dom.js';
 import { request } from './session.js';
 
 const INTERVAL = 1000;
@@ -23,7 +23,6 @@ let error = '';
 let shown = '';
 let latestRequest = 0;
 
-const prose = text => text.split('`').map((part, i) => i % 2 ? h('code', {}, part) : part);
 const commands = (title, lines) => [h('h3', {}, title), ...lines.map(line => h('pre', {}, line))];
 const isOpen = () => Boolean(mystery?.isSolved || mystery?.solution);
 const isSpoiled = () => mystery !== null && sessionStorage.getItem('spoiled') === mystery.started;
@@ -35,11 +34,11 @@ async function showList() {
   const { ok, text } = await request('GET', '/mystery', { verb: 'list' });
   const all = ok ? JSON.parse(text) : [];
   const card = ({ name, title, needs }) => h('li', {},
-    h('button', { type: 'button', 'data-mystery': name, disabled: needs !== null, title: needs, onclick: () => run('start', name) },
+    h('button', { type: 'button', 'data-mystery': name, disabled: needs !== null, title: needs && plain(needs), onclick: () => run('start', name) },
       h('b', {}, title), h('code', {}, name), needs && h('small', {}, 'Needs ', ...prose(needs.split(';')[0]))));
   dialog.replaceChildren(
     h('header', {}, h('h2', {}, 'Mysteries'), h('button', { type: 'button', class: 'quiet', 'aria-label': 'Close', onclick: () => dialog.close() }, '✕')),
-    h('p', { class: 'note' }, ok ? 'Each one breaks this cluster for real, and tells you only what a user would report. You mend it in a terminal.' : text),
+    h('p', { class: 'note' }, ...prose(ok ? 'Each one breaks this cluster for real, and tells you only what a user would report. You mend it in a terminal.' : text)),
     ...[...new Set(all.map(m => m.grade))].flatMap(grade =>
       [h('h3', {}, grade), h('ul', { class: 'drills' }, ...all.filter(m => m.grade === grade).map(card))]),
     h('footer', {}, h('code', {}, 'mk mystery start'), button('start', 'Draw one', { kind: 'primary' })));

@@ -1,6 +1,6 @@
 // A cluster with too many nodes to draw: counts, the nodes that need attention, and a search for one node.
 import { showDevices } from './devices.js';
-import { h, set, setText, sync } from './dom.js';
+import { h, set, setProse, setText, sync } from './dom.js';
 import { count, plural, total } from './format.js';
 import { request } from './session.js';
 
@@ -21,7 +21,8 @@ export class Overview {
     this.title = h('h3', { role: 'status' });
     this.input = h('input', { type: 'search', placeholder: 'Find a node', 'aria-label': 'Find a node', maxlength: '253', oninput: () => this.search() });
     this.cards = h('div', { class: 'cards' });
-    this.more = h('p', { class: 'more' });
+    const listAll = () => diagram.openList('nodes', this.input.value.trim());
+    this.more = h('button', { type: 'button', class: 'link', onclick: listAll });
     root.append(h('div', { class: 'tallies' }, this.nodes, this.pods), h('header', {}, this.title, this.input), this.cards, this.more);
   }
 
@@ -37,21 +38,22 @@ export class Overview {
     this.input.disabled = history.isPast;
     const found = history.isPast ? null : this.found;
     const shown = this.shown = found ?? attention;
-    setText(this.title, found ? found.error ?? `${plural(found.count, 'node')} found`
+    setProse(this.title, found ? found.error ?? `${plural(found.count, 'node')} found`
       : shown.count ? `${plural(shown.count, 'node')} ${shown.count === 1 ? 'needs' : 'need'} attention` : 'No node needs attention');
     set(this.cards, 'data-single', found?.count === 1);
     sync(this.cards, shown.cards, c => c.node.name, c => this.createCard(c.node.name), (card, { node, pods, podCount }) => {
       this.diagram.showNode(card, node.dead ? 'dead' : this.diagram.stateOf(node), pods, podCount, () => 0);
-      showDevices(card, node.devices);
+      showDevices(card, node, this.diagram.openList);
       set(card.parts.button, 'aria-pressed', String(node.name === this.selected));
     });
     const rest = shown.count - shown.cards.length;
-    setText(this.more, rest ? `and ${plural(rest, 'more node')}; \`mk get nodes\` lists all` : '');
+    setText(this.more, rest ? `and ${plural(rest, 'more node')}` : 'All nodes');
+    this.more.hidden = !rest && found !== null;
   }
 
   createCard(name) {
     const button = h('button', { type: 'button', onclick: () => this.open(name) }, name);
-    const parts = { button, state: h('span', { class: 'badge' }), pods: h('ul'), more: h('p', { class: 'more' }) };
+    const parts = { button, state: h('span', { class: 'badge' }), pods: h('ul'), more: this.diagram.createMore(name) };
     const card = h('section', { class: 'node', 'aria-label': name, 'data-card': name }, h('h3', {}, button, parts.state), parts.pods, parts.more);
     card.parts = parts;
     return card;

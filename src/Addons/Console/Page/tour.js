@@ -1,5 +1,5 @@
 // A drill as a guided tour: choose it, predict what will happen, watch it, and compare.
-import { h, set, setText, sync } from './dom.js';
+import { h, prose, set, setProse, setText, sync } from './dom.js';
 import { count } from './format.js';
 import { request } from './session.js';
 
@@ -44,7 +44,7 @@ export class Tour {
 
   async showList() {
     const error = await this.load();
-    this.open('Drills', h('p', { class: 'note' }, error || 'Each drill breaks this cluster for real, under load, and repairs it. Can you predict what happens?'),
+    this.open('Drills', h('p', { class: 'note' }, ...prose(error || 'Each drill breaks this cluster for real, under load, and repairs it. Can you predict what happens?')),
       h('ul', { class: 'drills' }, ...this.drills.map(drill => h('li', {},
         h('button', { type: 'button', 'data-drill': drill.name, onclick: () => this.ask(drill) }, h('b', {}, drill.title), h('code', {}, drill.name))))));
   }
@@ -56,12 +56,12 @@ export class Tour {
       this.mine = { name: drill.name, answer: Number(new FormData(event.target).get('answer')), after: this.drill?.started };
       sessionStorage.setItem('prediction', JSON.stringify(this.mine));
       const { ok, text } = await request('POST', '/drill', { name: drill.name });
-      if (!ok) setText(output, text);
+      if (!ok) setProse(output, text);
       else if (output.isConnected) this.dialog.close();
     };
     this.open(drill.title, h('form', { onsubmit: submit },
-      h('fieldset', {}, h('legend', {}, drill.question), ...drill.answers.map((answer, i) =>
-        h('label', { class: 'answer' }, h('input', { type: 'radio', name: 'answer', value: i, required: true }), answer))),
+      h('fieldset', {}, h('legend', {}, ...prose(drill.question)), ...drill.answers.map((answer, i) =>
+        h('label', { class: 'answer' }, h('input', { type: 'radio', name: 'answer', value: i, required: true }), h('span', {}, ...prose(answer))))),
       output,
       h('footer', {}, h('button', { type: 'button', class: 'quiet', onclick: () => this.showList() }, 'All drills'),
         h('code', {}, `${this.shell}mk drill run ${drill.name}`), h('button', { class: 'primary' }, 'Run it and watch'))));
@@ -90,7 +90,7 @@ export class Tour {
     setText(this.title, this.known?.title ?? name);
     setText(this.button, state === 'ended' ? 'Close' : 'Stop');
     this.button.disabled = state === 'stopping';
-    setText(this.note, state === 'stopping' ? 'Repairing the cluster…' : state === 'ended' && !this.verdict ? error
+    setProse(this.note, state === 'stopping' ? 'Repairing the cluster…' : state === 'ended' && !this.verdict ? error
       : !progress.length ? 'Starting three web servers and their clients…' : predicted ? `You predict: ${predicted}` : '');
     const steps = progress.map(p => p.step).filter(Boolean);
     sync(this.steps, steps, step => `${started} ${step.at} ${step.text}`, createStep);
@@ -102,21 +102,21 @@ export class Tour {
     const { verdict, known, prediction } = this;
     if (!verdict || !known) return;
     const answers = known.answers.map((answer, i) => h('li', { class: 'answer', 'data-right': i === known.correct, 'data-chosen': i === prediction },
-      h('span', {}, answer), h('small', {}, [i === prediction && 'your prediction', i === known.correct && 'correct'].filter(Boolean).join(', '))));
-    this.open(known.title, h('p', { class: 'question' }, known.question), h('ul', {}, ...answers),
-      h('p', {}, ...known.expected.split('`').map((part, i) => i % 2 ? h('code', {}, part) : part)),
+      h('span', {}, ...prose(answer)), h('small', {}, [i === prediction && 'your prediction', i === known.correct && 'correct'].filter(Boolean).join(', '))));
+    this.open(known.title, h('p', { class: 'question' }, ...prose(known.question)), h('ul', {}, ...answers),
+      h('p', {}, ...prose(known.expected)),
       h('h3', { class: 'outcome', 'data-passed': verdict.passed }, verdict.passed ? '✓ The drill has passed' : '✗ The drill has failed'),
-      verdict.problems.length > 0 && h('ul', { class: 'problems' }, ...verdict.problems.map(p => h('li', {}, p))),
+      verdict.problems.length > 0 && h('ul', { class: 'problems' }, ...verdict.problems.map(p => h('li', {}, ...prose(p)))),
       h('dl', { class: 'numbers' }, ...numbers(verdict).map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, value)))),
       h('ul', { class: 'note' }, ...verdict.served.map(r => h('li', {},
-        `${r.name}: ${count(r.failed)} of ${count(r.total)} failed${r.failed ? ` (${r.errors})` : ''}`)), ...verdict.guarantees.map(g => h('li', {}, g))),
+        `${r.name}: ${count(r.failed)} of ${count(r.total)} failed${r.failed ? ` (${r.errors})` : ''}`)), ...verdict.guarantees.map(g => h('li', {}, ...prose(g)))),
       h('footer', {}, h('button', { type: 'button', class: 'quiet', onclick: () => this.dialog.close() }, 'Back to the timeline'),
         h('button', { type: 'button', class: 'primary', onclick: () => this.showList() }, 'Another drill')));
   }
 
   async stop() {
     const { ok, text } = await request('DELETE', '/drill');
-    if (!ok) setText(this.note, text);
+    if (!ok) setProse(this.note, text);
   }
 
   dismiss() {
@@ -128,7 +128,7 @@ export class Tour {
 const seconds = value => value === null ? '–' : `${value.toFixed(1)} s`;
 
 const createStep = ({ kind, text, after }) => h('li', { 'data-step': kind }, h('b', {}, kind),
-  h('span', {}, text.startsWith('mk ') ? h('code', {}, text) : text.replaceAll('`', ''), after === null ? null : h('small', {}, ` after ${seconds(after)}`)));
+  h('span', {}, ...text.startsWith('mk ') ? [h('code', {}, text)] : prose(text), after === null ? null : h('small', {}, ` after ${seconds(after)}`)));
 
 const numbers = verdict => [
   ['until it was noticed', seconds(verdict.detected)],

@@ -1,5 +1,5 @@
 // The trace of a pod: a list of its steps, which can be played on the diagram.
-import { h, set, setText, sync } from './dom.js';
+import { h, prose, set, setProse, setText, sync } from './dom.js';
 import { latency, plural, span } from './format.js';
 import { request } from './session.js';
 import { TraceMarker } from './trace-marker.js';
@@ -24,8 +24,10 @@ export class Trace {
     this.controls = h('div', { class: 'controls' }, this.play, button('←', () => this.move(-1), 'Previous step'),
       button('→', () => this.move(1), 'Next step'), this.position, this.all);
     this.list = h('ol');
+    this.more = h('button', { type: 'button', class: 'link', onclick: () => this.showMore() });
     this.command = h('code');
-    root.append(h('header', {}, this.title, button('✕', () => this.close(), 'Close')), this.summary, this.reason, this.controls, this.list, this.command);
+    root.append(h('header', {}, this.title, button('✕', () => this.close(), 'Close')), this.summary, this.reason, this.controls, this.list, this.more,
+      this.command);
   }
 
   get isOpen() { return !this.root.hidden; }
@@ -36,6 +38,7 @@ export class Trace {
     this.close();
     this.pod = pod;
     this.showsAll = showsAll;
+    this.limit = MAX_STEPS;
     this.root.hidden = false;
     set(this.all, 'aria-pressed', String(showsAll));
     setText(this.title, `Trace of ${pod.name}`);
@@ -74,12 +77,19 @@ export class Trace {
     this.timer = setTimeout(() => this.load(visit), visit.pause);
   }
 
-  show({ state = null, summary, reason, steps = [], incomplete = [] }) {
-    this.steps = steps.slice(0, MAX_STEPS);
+  showMore() {
+    this.limit += MAX_STEPS;
+    this.show(this.shown);
+  }
+
+  show(trace) {
+    const { state = null, summary, reason, steps = [], incomplete = [] } = this.shown = trace;
+    this.steps = steps.slice(0, this.limit);
     set(this.root, 'data-outcome', state);
-    setText(this.summary, summary);
-    setText(this.reason, [reason, incomplete.length > 0 && `Steps may be missing: there was no room for all in ${incomplete.join(', ')}.`,
-      steps.length > MAX_STEPS && `Only the first ${plural(MAX_STEPS, 'step')} are listed.`].filter(Boolean).join(' '));
+    setProse(this.summary, summary);
+    setProse(this.reason, [reason, incomplete.length > 0 && `Steps may be missing: there was no room for all in ${incomplete.join(', ')}.`]
+      .filter(Boolean).join(' '));
+    setText(this.more, steps.length > this.limit ? `and ${plural(steps.length - this.limit, 'more step')}` : '');
     this.controls.hidden = steps.length === 0;
     sync(this.list, this.steps, step => `${step.id} ${step.took} ${step.times} ${step.cause}`, step => this.createStep(step));
     if (this.index >= 0) this.mark();
@@ -96,9 +106,9 @@ export class Trace {
         h('time', {}, duration(step.at)),
         h('span', { class: 'who' }, h('b', {}, step.name), h('small', { class: 'process' }, step.process),
           h('small', { class: 'took' }, step.took === null ? 'not ended' : duration(step.took))),
-        h('span', { class: 'text' }, step.text + (step.times > 1 ? ` (${step.times} times)` : '')),
-        ...step.details.map(detail => h('small', { class: 'detail' }, detail)),
-        step.problem && h('span', { class: 'problem' }, step.problem),
+        h('span', { class: 'text' }, ...prose(step.text), step.times > 1 ? ` (${step.times} times)` : ''),
+        ...step.details.map(detail => h('small', { class: 'detail' }, ...prose(detail))),
+        step.problem && h('span', { class: 'problem' }, ...prose(step.problem)),
         h('code', {}, step.source)));
   }
 

@@ -53,6 +53,10 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
         ("GET", "/trace") => TraceAsync(http),
         ("GET", "/nodes") => http.Response.WriteAsJsonAsync(objects.Inventory.Find(http.Request.Query["name"].ToString()),
             ConsoleJson.Default.NodeCards, cancellationToken: http.RequestAborted),
+        ("GET", "/list") => ListAsync(http),
+        ("GET", "/past") => PastAsync(http),
+        ("GET", "/past/times") => http.Response.WriteAsJsonAsync(pages.Past.Times(), ConsoleJson.Default.Int64Array,
+            cancellationToken: http.RequestAborted),
         ("POST", "/run") => RunAsync(http),
         ("GET" or "POST", "/mystery") => mysteries.ServeAsync(http),
         ("GET", "/drills") => ListDrillsAsync(http),
@@ -83,6 +87,23 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
         {
             // The page was closed.
         }
+    }
+
+    private Task ListAsync(HttpContext http)
+    {
+        var query = http.Request.Query;
+        var offset = int.TryParse(query["offset"], out var given) ? given : 0;
+        var page = ObjectLists.Find(objects.Inventory, objects.Services, $"{query["kind"]}", $"{query["search"]}", offset);
+        if (page is null) return WriteAsync(http.Response, StatusCodes.Status404NotFound, "There is no such list");
+        return http.Response.WriteAsJsonAsync(page, ConsoleJson.Default.ListPage, cancellationToken: http.RequestAborted);
+    }
+
+    private Task PastAsync(HttpContext http)
+    {
+        if (!long.TryParse(http.Request.Query["time"], out var time))
+            return WriteAsync(http.Response, StatusCodes.Status400BadRequest, "The time is not a number of milliseconds");
+        http.Response.ContentType = "application/json";
+        return http.Response.WriteAsync(pages.Past.UpTo(time), http.RequestAborted);
     }
 
     private async Task LogAsync(HttpContext http)

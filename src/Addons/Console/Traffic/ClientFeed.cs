@@ -11,7 +11,7 @@ using MiniKube.Machinery.Hosting.Loops;
 namespace MiniKube.Addons.Console.Traffic;
 
 /// <summary>Shows what clients of the cluster see, by being one. Once a second it renews a Lease of its own, reads a namespace, and
-/// connects to the node ports of the Services in the diagram, as the health check of a load balancer does.</summary>
+/// connects to the node ports of the Services, as the health check of a load balancer does.</summary>
 internal sealed class ClientFeed(KubeClient client, ObjectFeed objects, OpenPages pages, TimeProvider time)
 {
     private const string LeasePath =
@@ -39,42 +39,66 @@ internal sealed class ClientFeed(KubeClient client, ObjectFeed objects, OpenPage
         var record = new ClientRecord(requests);
         while (true)
         {
-            Show(name, record, await MeasureAsync(send, ApiLimit, cancellationToken));
+            var outcome = await MeasureAsync(send, ApiLimit, cancellationToken);
+            Show([Record(name, record, outcome)]);
             await Task.Delay(Interval, time, cancellationToken);
         }
     }
 
-    /// <summary>The nodes that are Ready take turns.</summary>
     private async Task UseServicesAsync(CancellationToken cancellationToken)
     {
         Dictionary<string, ClientRecord> records = [];
         for (var round = 0L; ; round++)
         {
-            var nodes = objects.Latest.Nodes.Where(n => n is { Ready: "True", Address.Length: > 0 }).ToList();
-            var node = nodes.Count == 0 ? null : nodes[(int)(round % nodes.Count)];
-            var outcomes = node is null ? [] : await Task.WhenAll(Reachable().Select(async s => (s.Key,
-                Outcome: await MeasureAsync(stop => ConnectAsync(node.Address, s.NodePort, stop), ConnectLimit, cancellationToken))));
-            // A Service that is being created or deleted does not fail: it counts from its first success, and if it still exists.
+            var probes = ServiceProbes.Chosen(objects.Services).Select(service => ProbeAsync(service, round, cancellationToken));
+            var outcomes = await Task.WhenAll(probes);
+
+            // A Service that is being deleted does not fail, so an outcome counts only if its Service still exists a moment later.
             await Task.Delay(Interval, time, cancellationToken);
-            var existing = Reachable().Select(s => s.Key).ToHashSet();
+            var existing = ServiceProbes.Chosen(objects.Services).Select(s => s.Key).ToHashSet();
             foreach (var gone in records.Keys.Except(existing).ToList())
                 if (records.Remove(gone)) _latest.TryRemove(gone, out _);
-            foreach (var (key, outcome) in outcomes.Where(o => existing.Contains(o.Key)))
+
+            List<TimelineEntry?> entries = [];
+            foreach (var (service, outcome) in outcomes)
             {
-                if (outcome.Error is null) records.TryAdd(key, new ClientRecord($"Connections to the Service {key}"));
-                if (records.TryGetValue(key, out var record)) Show(key, record, outcome);
+                var key = service.Key;
+                if (outcome is null || !existing.Contains(key)) continue;
+                if (ServiceProbes.BeginsToCount(service, outcome)) records.TryAdd(key, new($"Connections to the Service {key}"));
+                if (records.TryGetValue(key, out var record)) entries.Add(Record(key, record, outcome));
             }
+
+            if (outcomes.Length > 0) Show(entries);
         }
     }
 
-    private IEnumerable<ServiceView> Reachable() => objects.Latest.Services.Where(s => s is { NodePort: > 0, Endpoints.Count: > 0 });
-
-    private void Show(string name, ClientRecord record, Outcome outcome)
+    /// <summary>The outcome is null if there is no node to connect to.</summary>
+    private async Task<(ServiceView, Outcome?)> ProbeAsync(ServiceView service, long round, CancellationToken cancellationToken)
     {
-        _latest[name] = outcome;
-        pages.Show("clients",
-            JsonSerializer.Serialize(new Dictionary<string, Outcome>(_latest), TrafficJson.Default.DictionaryStringOutcome));
-        if (record.Add(outcome) is { } entry) pages.Append([JsonSerializer.Serialize(entry, ConsoleJson.Default.TimelineEntry)]);
+        var node = ServiceProbes.NodeFor(service, objects.Latest.Nodes, round);
+        if (node is null) return (service, null);
+
+        var outcome = await MeasureAsync(stop => ConnectAsync(node.Address, service.NodePort, stop), ConnectLimit, cancellationToken);
+        if (outcome.Error is null) return (service, outcome);
+
+        var cause = service.Ready == 0 ? ", because it has no ready pod" : "";
+        return (service, outcome with { Error = $"{outcome.Error} at {node.Name}, port {service.NodePort}{cause}" });
+    }
+
+    private TimelineEntry? Record(string name, ClientRecord record, Outcome outcome)
+    {
+        var entry = record.Add(outcome);
+        _latest[name] = outcome with { Failure = record.Failure };
+        return entry;
+    }
+
+    /// <summary>The entries follow the outcomes, so that the state to which they lead has those.</summary>
+    private void Show(IEnumerable<TimelineEntry?> entries)
+    {
+        var outcomes = new Dictionary<string, Outcome>(_latest);
+        pages.Show(OpenPages.ClientsName, JsonSerializer.Serialize(outcomes, TrafficJson.Default.DictionaryStringOutcome));
+        var seen = entries.OfType<TimelineEntry>().Select(entry => entry with { Seen = pages.AfterLastView });
+        pages.Append([.. seen.Select(entry => JsonSerializer.Serialize(entry, ConsoleJson.Default.TimelineEntry))]);
     }
 
     /// <param name="send">Returns whether the response is stale.</param>

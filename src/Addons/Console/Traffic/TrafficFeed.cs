@@ -38,7 +38,7 @@ internal sealed class TrafficFeed(ObjectFeed objects, ClusterFeed cluster, OpenP
                 .Select(async n => Counts(n.Name, await ReadAsync(http, n.Address, cancellationToken))));
             var now = counts.SelectMany(c => c).Where(c => shown.Contains(c.Key.Endpoint)).ToDictionary();
             var rates = Rates(before, now, time.GetElapsedTime(beforeAt, at));
-            pages.Show("traffic", JsonSerializer.Serialize(rates, TrafficJson.Default.DictionaryStringDouble));
+            pages.Show(OpenPages.TrafficName, JsonSerializer.Serialize(rates, TrafficJson.Default.DictionaryStringDouble));
             (before, beforeAt) = (now, at);
         }
         while (await timer.WaitForNextTickAsync(cancellationToken));

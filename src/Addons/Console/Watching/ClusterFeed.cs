@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Console.Configuration;
 using MiniKube.Addons.Console.Logging;
@@ -13,7 +14,12 @@ namespace MiniKube.Addons.Console.Watching;
 internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeProvider time, ILogger log)
 {
     private const string ConnectionsTo = "connections to ";
+    private const int MaxReported = 1000;
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
+
+    /// <summary>The latest changes. Faults that still last are reported again whenever the observation starts anew.</summary>
+    private readonly Queue<string> _reported = [];
+    private WatchRun _run = new();
 
     /// <summary>The commands that <c>mk</c> has for processes.</summary>
     public IReadOnlySet<string> Verbs { get; private set; } = FrozenSet<string>.Empty;
@@ -39,6 +45,7 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
     /// <summary>Returns when the program has ended, with the reason.</summary>
     private async Task<string> WatchAsync(CancellationToken cancellationToken)
     {
+        _run = new WatchRun();
         var start = new ProcessStartInfo(options.Mk, ["watch", "--output=json", "--summarize", $"--state={options.State}"]);
         try
         {
@@ -60,8 +67,28 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
         var processes = all.FindAll(p => !p.TryGetProperty("remote", out var remote) || !remote.GetBoolean());
         var nodes = processes.Select(p => p.TryGetProperty("node", out var node) ? node.GetString()! : "").Where(name => name.Length > 0);
         Processes = processes.Select(p => p.GetProperty("name").GetString()!).Concat(nodes).ToFrozenSet();
-        pages.Show(OpenPages.ViewName, line);
-        pages.Append([.. root.GetProperty("changes").EnumerateArray().Select(c => c.GetRawText())]);
+        Publish(JsonObject.Create(root)!);
+    }
+
+    /// <summary>A change can be older than the first view that shows it, so <c>seen</c> tells the page which view that is.</summary>
+    private void Publish(JsonObject view)
+    {
+        var viewTime = view["time"]!.GetValue<DateTimeOffset>();
+        List<string> entries = [];
+        foreach (var change in view["changes"]!.AsArray())
+        {
+            var reported = change!.ToJsonString();
+            if (_reported.Contains(reported)) continue;
+
+            _reported.Enqueue(reported);
+            if (_reported.Count > MaxReported) _reported.Dequeue();
+            change["seen"] = viewTime;
+            entries.Add(change.ToJsonString());
+        }
+
+        _run.MarkProblems(view);
+        pages.Append(entries);
+        pages.ShowView(viewTime, view.ToJsonString());
     }
 
     private static Dictionary<(string Node, string Endpoint), double> ConnectionsOf(List<JsonElement> processes) => (

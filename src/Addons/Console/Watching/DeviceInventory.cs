@@ -18,15 +18,25 @@ internal sealed class DeviceInventory
     /// <summary>The node with its <see cref="NodeView.Devices"/>.</summary>
     public NodeView AddTo(NodeView node, IEnumerable<PodView> pods)
     {
+        var all = AllOf(node, pods);
+        if (all.Count == 0) return node;
+
+        var shown = all.Take(MaxGroups).Select(group => group with { Devices = First(group.Devices) }).ToList();
+        var hasMore = all.Count > shown.Count || all.Any(group => group.Devices.Count > MaxDevicesInGroup);
+        return node with { Devices = shown, HasMoreDevices = hasMore };
+    }
+
+    public IReadOnlyList<DeviceGroup> AllOf(NodeView node, IEnumerable<PodView> pods)
+    {
         lock (_gate)
         {
-            if (!_onNode.TryGetValue(node.Name, out var published) && node.Resources is null) return node;
+            if (!_onNode.TryGetValue(node.Name, out var published) && node.Resources is null) return [];
             var users = pods.Where(pod => pod.Devices is not null).ToList();
             var current = (published ?? []).GroupBy(device => (device.Id.Driver, device.Id.Pool))
                 .SelectMany(pool => pool.GroupBy(device => device.Generation).MaxBy(generation => generation.Key)!);
             var groups = current.GroupBy(device => device.Id.Driver).Select(devices => OfDriver(devices, users))
                 .Concat((node.Resources ?? []).Select(resource => OfResource(resource, users)));
-            return node with { Devices = [.. groups.OrderBy(group => group.Name, StringComparer.Ordinal).Take(MaxGroups)] };
+            return [.. groups.OrderBy(group => group.Name, StringComparer.Ordinal)];
         }
     }
 
@@ -36,7 +46,7 @@ internal sealed class DeviceInventory
         var views = devices.Select(device => new DeviceView(device.Id.Name,
             unhealthy.Exists(device.Id.IsCalled) ? Unhealthy : device.Taint is { } taint ? $"tainted: {taint}" : "",
             ShownText.Of(string.Join(", ", (_claims.GetValueOrDefault(device.Id) ?? []).Select(c => c.Holders).Distinct())))).ToList();
-        return new(devices.Key, views.Count, views.Count(v => v.Holders.Length > 0), views.Count(v => v.Problem.Length > 0), First(views));
+        return new(devices.Key, views.Count, views.Count(v => v.Holders.Length > 0), views.Count(v => v.Problem.Length > 0), views);
     }
 
     private static DeviceGroup OfResource(ExtendedResource resource, List<PodView> pods)
@@ -51,11 +61,11 @@ internal sealed class DeviceInventory
                 .Select(d => new DeviceView(d.Id, d.IsUnhealthy ? Unhealthy : "", holder)).DefaultIfEmpty(new($"{count} ×", "", holder)));
         }
 
-        return new(resource.Name, resource.Capacity, used, Math.Max(0, resource.Capacity - resource.Allocatable), First(views));
+        return new(resource.Name, resource.Capacity, used, Math.Max(0, resource.Capacity - resource.Allocatable), views);
     }
 
     /// <summary>Leaves out idle devices first, and puts gpu-2 before gpu-10.</summary>
-    private static DeviceView[] First(List<DeviceView> views) =>
+    private static DeviceView[] First(IEnumerable<DeviceView> views) =>
     [
         .. views.OrderBy(view => view is { Problem: "", Holders: "" }).Take(MaxDevicesInGroup)
             .OrderBy(view => view.Name.Length).ThenBy(view => view.Name, StringComparer.Ordinal),

@@ -52,5 +52,7 @@ internal sealed class EventDigest(TimeProvider time)
     }
 
     private static TimelineEntry Rest(int count, TimelineEntry latest) =>
-        count == 1 ? latest : latest with { Process = "", Text = $"{count} more Events, such as: {latest.Text}" };
+        count == 1
+            ? latest
+            : latest with { Process = "", Text = $"{count} more Events (`mk get events -A` lists them), such as: {latest.Text}" };
 }

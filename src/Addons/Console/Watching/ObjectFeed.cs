@@ -27,7 +27,8 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
     /// times do not tell them apart, because they are in seconds.</summary>
     private ulong _latestEvent;
 
-    private volatile ObjectsView _latest = new([], [], 0);
+    private volatile ObjectsView _latest = new([], []);
+    private volatile IReadOnlyList<ServiceView> _services = [];
     private volatile ObjectInventory _inventory = new();
 
     /// <summary>The addresses of simulated nodes may belong to other machines, so they are left out, and nothing connects to them.
@@ -36,6 +37,9 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
 
     /// <summary>What the pages show.</summary>
     public ObjectsView Latest => _latest;
+
+    /// <summary>All Services, in the order of <see cref="ServiceView.AllOf"/>.</summary>
+    public IReadOnlyList<ServiceView> Services => _services;
 
     /// <summary>All nodes and pods. It is empty until they have been listed.</summary>
     public ObjectInventory Inventory => _inventory;
@@ -62,8 +66,9 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
             {
                 await Task.Delay(_latest.Summary is null ? Pause : PauseOfSummary, time, stop);
                 changed.Reader.TryRead(out _);
-                _latest = inventory.View() with { Services = services() };
-                pages.Show("objects", JsonSerializer.Serialize(_latest, ConsoleJson.Default.ObjectsView));
+                _services = services();
+                _latest = inventory.View() with { Services = ServiceView.Drawn(_services), ServiceCount = _services.Count };
+                pages.Show(OpenPages.ObjectsName, JsonSerializer.Serialize(_latest, ConsoleJson.Default.ObjectsView));
                 var (all, few) = (Entries(events), digest.Take());
                 pages.Append(_latest.Summary is null ? all : Lines(few), areEvents: true);
                 if (_latest.Summary is not null && digest.IsCounting) Changed();
@@ -97,7 +102,7 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
         }
     }
 
-    /// <summary>The result chooses the Services again only if one of them has changed.</summary>
+    /// <summary>The result reads the Services again only if one of them has changed.</summary>
     private static Func<IReadOnlyList<ServiceView>> FollowServices(InformerFactory informers, Action changed)
     {
         var (services, slices) = (informers.For<Service>(), informers.For<EndpointSlice>());
@@ -106,7 +111,7 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
         services.AddHandler(_ => Outdated(), (_, _) => Outdated(), _ => Outdated());
         slices.AddHandler(_ => Outdated(), (_, _) => Outdated(), _ => Outdated());
         return () => Interlocked.Exchange(ref isOutdated, false)
-            ? shown = ServiceView.Of(services.Lister.List(), slices.Lister.List())
+            ? shown = ServiceView.AllOf(services.Lister.List(), slices.Lister.List())
             : shown;
 
         void Outdated()
@@ -139,7 +144,8 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
     {
         // Users choose the times of their Events. Those in the future would displace all later entries from the page.
         var now = time.GetUtcNow();
-        return [.. entries.Select(e => e.Time > now ? e with { Time = now } : e).OrderBy(e => e.Time)
+        var seen = pages.AfterLastView;
+        return [.. entries.Select(e => e with { Time = e.Time > now ? now : e.Time, Seen = seen }).OrderBy(e => e.Time)
             .Select(e => JsonSerializer.Serialize(e, ConsoleJson.Default.TimelineEntry))];
     }
 

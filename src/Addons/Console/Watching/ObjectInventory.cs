@@ -24,6 +24,8 @@ internal sealed class ObjectInventory
     /// <summary>More simulated nodes are summarized, as by <c>mk watch --summarize</c>.</summary>
     private const int MaxDrawnNodes = 20;
     private const int MaxCards = 12, MaxPodsInCard = 7, MaxPodsOfFoundNode = 250, MaxRealNodes = 500;
+    private const int MaxPods = 500;
+    private const int MaxUnscheduled = 8;
 
     /// <summary>Puts node-2 before node-10.</summary>
     private static readonly Comparer<string> ByName =
@@ -89,15 +91,29 @@ internal sealed class ObjectInventory
     {
         lock (_gate)
         {
-            if (_nodes.Count - _real.Count <= MaxDrawnNodes)
-                return ObjectsView.Of(_nodes.Keys.Select(Shown), [.. _podsOn.Values.SelectMany(p => p)]);
-            var real = _real.Take(MaxRealNodes).ToList();
+            if (_nodes.Count - _real.Count <= MaxDrawnNodes) return ViewOf(_nodes.Keys);
             var attention = new NodeCards(_attention.Count, [.. _attention.Take(MaxCards).Select(name => Card(name, MaxPodsInCard))]);
-            return ObjectsView.Of(real.Select(Shown), [.. real.SelectMany(PodsOn)]) with
+            return ViewOf([.. _real.Take(MaxRealNodes)]) with
             {
                 Summary = new ClusterSummary(new(_states), new(_phases), _notReadyPods, _unscheduledPods, attention),
             };
         }
+    }
+
+    public List<NodeView> AllNodes()
+    {
+        lock (_gate) return [.. _nodes.Values];
+    }
+
+    public List<PodView> AllPods()
+    {
+        lock (_gate) return [.. _podsOn.Values.SelectMany(pods => pods)];
+    }
+
+    /// <summary>All devices of a node, whatever their number.</summary>
+    public IReadOnlyList<DeviceGroup> DevicesOn(string node)
+    {
+        lock (_gate) return _nodes.TryGetValue(node, out var view) ? Devices.AllOf(view, PodsOn(node)) : [];
     }
 
     /// <summary>The node of this name with all its pods, or else the nodes whose names contain the text.</summary>
@@ -120,17 +136,31 @@ internal sealed class ObjectInventory
     {
         Count(_phases, pod.Phase, change);
         if (pod is { Phase: PodPhase.Running, Ready: false }) _notReadyPods += change;
-        if (pod is { Phase: PodPhase.Pending, Node: "" }) _unscheduledPods += change;
+        if (pod.IsUnscheduled) _unscheduledPods += change;
     }
 
     private HashSet<PodView> PodsOn(string node) => _podsOn.GetValueOrDefault(node) ?? [];
 
-    private NodeView Shown(string node) => Devices.AddTo(_nodes[node], PodsOn(node));
+    private NodeView Shown(string node) => Devices.AddTo(_nodes[node], PodsOn(node)) with { PodCount = PodsOn(node).Count };
 
-    private NodeCard Card(string name, int maxPods)
+    private ObjectsView ViewOf(IReadOnlyCollection<string> nodes)
     {
-        var pods = PodsOn(name).OrderBy(p => p.Ready || p.Phase == PodPhase.Succeeded)
-            .ThenBy(p => p.Namespace, StringComparer.Ordinal).ThenBy(p => p.Name, StringComparer.Ordinal);
-        return new NodeCard(Shown(name), [.. pods.Take(maxPods)], PodsOn(name).Count);
+        var podsInCard = Math.Clamp(MaxPods / Math.Max(1, nodes.Count), 1, MaxPodsInCard);
+        var names = nodes.Order(StringComparer.Ordinal).ToList();
+        return new ObjectsView([.. names.Select(Shown)], [.. names.SelectMany(name => First(PodsOn(name), podsInCard))])
+        {
+            PodCount = _phases.Values.Sum(),
+            Unscheduled = First(PodsOn("").Where(pod => pod.IsUnscheduled), MaxUnscheduled),
+            UnscheduledCount = _unscheduledPods,
+        };
     }
+
+    private NodeCard Card(string name, int maxPods) => new(Shown(name), First(PodsOn(name), maxPods), PodsOn(name).Count);
+
+    /// <summary>Those that are not well come first, and those of the system last.</summary>
+    private static PodView[] First(IEnumerable<PodView> pods, int count) =>
+    [
+        .. pods.OrderBy(p => p.IsWell).ThenBy(p => p.Namespace == "kube-system")
+            .ThenBy(p => p.Namespace, StringComparer.Ordinal).ThenBy(p => p.Name, StringComparer.Ordinal).Take(count),
+    ];
 }

@@ -7,20 +7,24 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.Addons.Console.Watching;
 
 /// <summary>What the page shows of the API's objects.</summary>
-/// <param name="Omitted">Pods that are not in the list because there are too many.</param>
-internal sealed record ObjectsView(IReadOnlyList<NodeView> Nodes, IReadOnlyList<PodView> Pods, int Omitted)
+/// <param name="Pods">The first pods of each node.</param>
+internal sealed record ObjectsView(IReadOnlyList<NodeView> Nodes, IReadOnlyList<PodView> Pods)
 {
-    private const int MaxPods = 500;
+    /// <summary>The number of all pods.</summary>
+    public int PodCount { get; init; }
 
+    /// <summary>The first of the pods that wait for a node.</summary>
+    public IReadOnlyList<PodView> Unscheduled { get; init; } = [];
+
+    public int UnscheduledCount { get; init; }
+
+    /// <summary>Those that the diagram has room for.</summary>
     public IReadOnlyList<ServiceView> Services { get; init; } = [];
+
+    public int ServiceCount { get; init; }
 
     /// <summary>Null unless the cluster has too many nodes to draw them.</summary>
     public ClusterSummary? Summary { get; init; }
-
-    public static ObjectsView Of(IEnumerable<NodeView> nodes, IReadOnlyCollection<PodView> pods) => new(
-        [.. nodes.OrderBy(n => n.Name, StringComparer.Ordinal)],
-        [.. pods.OrderBy(p => p.Namespace, StringComparer.Ordinal).ThenBy(p => p.Name, StringComparer.Ordinal).Take(MaxPods)],
-        Math.Max(0, pods.Count - MaxPods));
 }
 
 /// <param name="Ready"><c>True</c>, <c>False</c> or <c>Unknown</c>.</param>
@@ -38,6 +42,15 @@ internal sealed record NodeView(string Name, string Ready, bool Unschedulable, s
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<DeviceGroup>? Devices { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasMoreDevices { get; init; }
+
+    /// <summary>The number of all its pods. Only the nodes that are sent to a page have this.</summary>
+    public int PodCount { get; init; }
+
+    /// <summary>The types of the conditions other than Ready that are true, such as <c>DiskPressure</c>.</summary>
+    internal string Conditions { get; private init; } = "";
+
     internal ExtendedResource[]? Resources { get; private init; }
 
     /// <summary>As a summary counts it.</summary>
@@ -49,6 +62,8 @@ internal sealed record NodeView(string Name, string Ready, bool Unschedulable, s
         node.Status?.Addresses?.Where(a => a.Type == "InternalIP").Select(a => Reachable(a.Address))
             .FirstOrDefault(a => a is not null) ?? "")
     {
+        Conditions = ShownText.Of(string.Join(", ",
+            (node.Status?.Conditions ?? []).Where(c => c is { Type: not "Ready", Status: "True" }).Select(c => c.Type))),
         Resources = ExtendedResource.Of(node),
         Simulated = node.Labels.ContainsKey(PoolLabel),
         Dead = node.Labels.ContainsKey(PoolLabel) && node.Annotations.GetValueOrDefault(DeadAnnotation) == "true",
@@ -65,6 +80,14 @@ internal sealed record NodeView(string Name, string Ready, bool Unschedulable, s
 /// <param name="State">The phase, or what happens to it: <c>Terminating</c>, <c>CrashLoopBackOff</c>.</param>
 internal sealed record PodView(string Namespace, string Name, string Node, string State, bool Ready, long Restarts)
 {
+    /// <summary>Why it has no node, or does not run; null if nothing says so.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Reason { get; init; }
+
+    internal bool IsWell => Ready || Phase == PodPhase.Succeeded;
+
+    internal bool IsUnscheduled => Phase == PodPhase.Pending && Node.Length == 0;
+
     /// <summary>One of the five phases, whatever a node has written.</summary>
     internal string Phase { get; private init; } = PodPhase.Pending;
 
@@ -75,8 +98,21 @@ internal sealed record PodView(string Namespace, string Name, string Node, strin
         pod.Status?.ContainerStatuses?.Sum(c => (long)c.RestartCount) ?? 0)
     {
         Devices = DeviceUse.Of(pod),
+        Reason = ReasonOf(pod) is { } reason ? ShownText.Of(reason) : null,
         Phase = pod.Phase is PodPhase.Pending or PodPhase.Running or PodPhase.Succeeded or PodPhase.Failed ? pod.Phase : "Unknown",
     };
+
+    private static string? ReasonOf(Pod pod)
+    {
+        if (string.IsNullOrEmpty(pod.Spec?.NodeName) && !pod.IsTerminal)
+        {
+            var refusal = pod.Status?.Conditions?.FirstOrDefault(c => c is { Type: "PodScheduled", Status: "False" });
+            return refusal?.Message ?? refusal?.Reason ?? $"The scheduler \"{pod.Spec?.SchedulerName}\" has not tried to schedule it.";
+        }
+
+        var containers = (pod.Status?.InitContainerStatuses ?? []).Concat(pod.Status?.ContainerStatuses ?? []);
+        return containers.Select(c => c.State?.Waiting?.Message).FirstOrDefault(message => message is not null) ?? pod.Status?.Message;
+    }
 
     private static string StateOf(Pod pod) => pod.Metadata?.DeletionTimestamp is not null ? "Terminating"
         : pod.Status?.ContainerStatuses?.Select(c => c.State?.Waiting?.Reason).FirstOrDefault(r => r is not null)

@@ -12,11 +12,17 @@ internal sealed class OpenPages
 {
     public const string TimelineName = "timeline";
     public const string ViewName = "view";
+    public const string ObjectsName = "objects";
+    public const string TrafficName = "traffic";
+    public const string ClientsName = "clients";
     private const int MaxPages = 20;
     private const int MaxEntries = 1000;
 
     /// <summary>So that a page that is loaded again finds everything running.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(20);
+
+    /// <summary>The updates that together are one state of the page.</summary>
+    private static readonly string[] StateNames = [ViewName, ObjectsName, TrafficName, ClientsName];
 
     private readonly Lock _gate = new();
     private readonly List<OpenPage> _open = [];
@@ -25,6 +31,19 @@ internal sealed class OpenPages
     private readonly Queue<string> _events = [];
     private TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<CancellationTokenSource> _running = [];
+    private StateMark _nextMark;
+    private DateTimeOffset _lastView = DateTimeOffset.UnixEpoch;
+
+    public PastStates Past { get; } = new(MaxEntries);
+
+    /// <summary>A time with which the <see cref="Past"/> finds the next view.</summary>
+    public DateTimeOffset AfterLastView
+    {
+        get
+        {
+            lock (_gate) return _lastView.AddMilliseconds(1);
+        }
+    }
 
     /// <summary>Null if there are too many. The page is closed by disposing it.</summary>
     public OpenPage? Open()
@@ -52,7 +71,25 @@ internal sealed class OpenPages
         }
     }
 
-    /// <summary>Adds entries to the timeline of all pages.</summary>
+    /// <summary>Shows a view, and adds it to the <see cref="Past"/> with the other updates that are shown beside it.</summary>
+    public void ShowView(DateTimeOffset time, string json)
+    {
+        string state;
+        StateMark mark;
+        lock (_gate)
+        {
+            Show(ViewName, json);
+            var parts = StateNames.Where(_latest.ContainsKey).Select(name => $"\"{name}\":{_latest[name].Json}");
+            state = $"{{{string.Join(',', parts)}}}";
+            _lastView = time;
+            mark = _nextMark;
+            _nextMark = StateMark.None;
+        }
+
+        Past.Add(time, state, mark);
+    }
+
+    /// <summary>Adds entries to the timeline of all pages. They lead to the next view.</summary>
     /// <param name="entries">JSON objects, each on one line.</param>
     /// <param name="areEvents">Any tenant can write Events, so they have a limit of their own.</param>
     public void Append(IReadOnlyCollection<string> entries, bool areEvents = false)
@@ -60,9 +97,8 @@ internal sealed class OpenPages
         var kept = areEvents ? _events : _changes;
         lock (_gate)
         {
-            // Faults that still last are reported again whenever the observation starts anew.
-            entries = [.. entries.Where(e => !kept.Contains(e))];
             if (entries.Count == 0) return;
+            if (_nextMark != StateMark.Change) _nextMark = areEvents ? StateMark.Event : StateMark.Change;
             foreach (var entry in entries) kept.Enqueue(entry);
             while (kept.Count > MaxEntries) kept.Dequeue();
             foreach (var page in _open) page.Add(new Update(TimelineName, Joined(entries)));
@@ -98,6 +134,7 @@ internal sealed class OpenPages
                 {
                     _running.Remove(running);
                     _latest.Remove(ViewName); // the next page would take it for the present
+                    _latest.Remove(ClientsName);
                     if (_open.Count == 0 && _opened.Task.IsCompleted) _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
                 }
             }

@@ -9,6 +9,9 @@ internal sealed record TimelineEntry(DateTimeOffset Time, string Kind, string Pr
 {
     private const int UsualStartupFailures = 15;
 
+    /// <summary>The entry leads to the first state from this time on, which is the first one that shows its effect.</summary>
+    public DateTimeOffset Seen { get; init; }
+
     /// <summary>The reasons of Events that tell what a failure leads to. All warnings do, too.</summary>
     private static readonly FrozenSet<string> Reasons =
         new[] { "NodeNotReady", "NodeReady", "RemovingNode", "ScalingReplicaSet" }.ToFrozenSet();
