@@ -36,7 +36,7 @@ plan_part() { # name of a part, in lower case
       ;;
     e2e | endtoend)
       # A machine has room for one cluster of `mk up`, so the first group has all tests that need one.
-      others=(.SimulatedTests. .WrapperTests. .ExploreActionTests. .RehearsalTests.)
+      others=(.SimulatedTests. .WrapperTests. .ExploreActionTests. .RehearsalTests. .ConsoleDrawingTests. .ConsoleListTests. .ConsolePastTests.)
       echo "cluster-1 EndToEnd EndToEnd Part!=long&$(none_of Compose OperatorSearchTests. "${others[@]}")"
       echo "5 EndToEnd-Others EndToEnd $(any_of "${others[@]}")"
       echo "cluster-2 Compose EndToEnd Part!=long&FullyQualifiedName~Compose"
