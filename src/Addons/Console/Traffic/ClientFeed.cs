@@ -81,7 +81,7 @@ internal sealed class ClientFeed(KubeClient client, ObjectFeed objects, OpenPage
         var outcome = await MeasureAsync(stop => ConnectAsync(node.Address, service.NodePort, stop), ConnectLimit, cancellationToken);
         if (outcome.Error is null) return (service, outcome);
 
-        var cause = service.Ready == 0 ? ", because it has no ready pod" : "";
+        var cause = service.Ready == 0 ? ", because the Service has no ready pod" : "";
         return (service, outcome with { Error = $"{outcome.Error} at {node.Name}, port {service.NodePort}{cause}" });
     }
 
