@@ -28,6 +28,7 @@ public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<Compose
             .MustSay(": commit").MustSay(": sandbox").MustSay(": kernel rules");
 
         await NodesAreKeptOutAsync();
+        await ConsoleOpensAsync(token);
         await ConsoleBreaksAndRepairsAsync(token);
 
         // A process that crashes is restarted, but not a container that the user killed.
@@ -70,6 +71,16 @@ public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<Compose
         var connection = await compose.ExecAsync("node-1",
             $"bash -c ': </dev/tcp/{ComposeFixture.ControlPlaneAddress}/{ComposeFixture.ConsolePort}'");
         Assert.Contains("Connection refused", connection.Error, StringComparison.Ordinal);
+    }
+
+    private async Task ConsoleOpensAsync(string token)
+    {
+        await Shell.UntilAsync("the doctor found no harm", async () => (await compose.ExecAsync("console", "mk doctor")).ExitCode == 0);
+        await using var console = await ConsolePage.OpenAsync($"{ComposeFixture.ConsoleUrl}/#token={token}");
+        await console.Page.Locator("[data-state=ok] .headline").WaitForAsync();
+        await console.Page.GetByText("kubelet").First.WaitForAsync();
+        await console.TakePicturesAsync("console-compose");
+        Assert.Empty(console.Errors);
     }
 
     /// <summary>Sends what the page sends. <see cref="ConsoleTests"/> has the page itself.</summary>

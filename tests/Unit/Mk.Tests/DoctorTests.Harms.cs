@@ -68,11 +68,24 @@ public sealed partial class DoctorTests
     }
 
     [Fact]
-    public void A_ready_pod_that_does_not_answer_its_node_is_cut_off()
+    public void An_eviction_is_over_when_its_pressure_is()
+    {
+        var node = Parse<Node>($$"""
+            metadata: {name: node-1}
+            status:
+              conditions: [{type: Ready, status: "True"}, {type: DiskPressure, status: "False", lastTransitionTime: {{At("11:59:55")}} }]
+            """);
+        IsGreen(Healthy with { Api = new ApiFacts { Nodes = [node], Warnings = [Warning("Pod", "Evicted", 1, "11:59:40", "11:59:40")] } });
+    }
+
+    [Theory]
+    [InlineData(TrialKind.Knock, Trial.NoResponse)]
+    [InlineData(TrialKind.Lookup, Trial.NoRoute)]
+    public void A_ready_pod_without_its_link_or_its_route_is_cut_off(TrialKind kind, string failure)
     {
         var api = new ApiFacts { Pods = [Database] };
-        var knock = Assert.Single(TrialPlan.Of(Healthy with { Api = api }, "node-2"), trial => trial.Kind == TrialKind.Knock);
-        var facts = Healthy with { Api = api, Trials = [new("node-2", knock, Trial.NoResponse)] };
+        var trial = Assert.Single(TrialPlan.Of(Healthy with { Api = api }, "node-2"), t => t.Kind == kind && (t.Pod ?? t.Target) == "u1");
+        var facts = Healthy with { Api = api, Trials = [new("node-2", trial, failure)] };
 
         BothSay("✗ pods on node-2 are cut off from the network: shop/db-0", facts);
         BothSay("    fix: kubectl delete pod -n shop db-0\n", facts);

@@ -24,15 +24,10 @@ public sealed partial class MachineViewsTests
         Assert.DoesNotContain(PathPlan.Of(Of(M1, M2, Dead)), path => path.FromNode == "m3" || path.ToNode == "m3");
 
     [Fact]
-    public void The_console_gets_a_broken_path_with_its_ends_and_its_age()
+    public void The_console_gets_a_broken_path_with_its_ends_but_no_harm_that_it_shows_anyway()
     {
-        var first = HarmWatch.HarmsOf(Blocked(2380), []);
-
-        var harm = Assert.Single(HarmWatch.HarmsOf(Blocked(2380) with { Now = DateTimeOffset.UnixEpoch.AddMinutes(1) }, first));
-
-        Assert.Equal([new BrokenPath("store-m2", "store-m3")], harm.Paths);
-        Assert.Equal(DateTimeOffset.UnixEpoch, harm.Since);
-        Assert.Empty(HarmWatch.HarmsOf(Of(M1, M2, Dead), []));
+        Assert.Equal([new BrokenPath("store-m2", "store-m3")], Assert.Single(HarmWatch.HarmsOf(Blocked(2380))).Paths);
+        Assert.Empty(HarmWatch.HarmsOf(Of(M1, M2, Dead)));
     }
 
     [Fact]

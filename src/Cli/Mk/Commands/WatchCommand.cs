@@ -54,11 +54,11 @@ public static class WatchCommand
         var objects = client is null ? null : new WatchedObjects(client, time) { Summarizes = summarizes };
         var kind = cluster.Kind.Commands();
         var screen = new WatchScreen(objects, kind.HintPrefix);
-        var harms = new HarmWatch(cluster, () => MysteryState.IsUnsolved(cluster.Paths), time);
         Func<ClusterView, string> show = format is null
-            ? v => screen.Next(harms.Extend(v))
-            : v => ViewDocument.Of(harms.Extend(v), verbs, kind.Shell) + "\n";
-        var observer = new ClusterObserver(cluster, time) { Summarizes = summarizes };
+            ? screen.Next
+            : v => ViewDocument.Of(v, verbs, kind.Shell) + "\n";
+        var harms = new HarmWatch(cluster, () => MysteryState.IsUnsolved(cluster.Paths), time);
+        var observer = new ClusterObserver(cluster, time) { Summarizes = summarizes, Harms = () => harms.Latest };
         var loops = new LoopGroup(time).Add("views", stop => PrintAsync(observer, show, stop)).Add("harms", harms.RunAsync);
         if (format is null && objects is not null) loops.Add("objects", objects.RunAsync);
         await RunAsync(loops, format is null && !Console.IsInputRedirected && !Console.IsOutputRedirected, cancellationToken);

@@ -16,9 +16,7 @@ internal sealed class HarmWatch(LocalCluster cluster, Func<bool> isPaused, TimeP
 
     private volatile IReadOnlyList<Problem> _harms = [];
 
-    /// <summary>Adds the harms of the latest examination to a view.</summary>
-    public ClusterView Extend(ClusterView view) =>
-        view with { Problems = [.. view.Problems.Concat(_harms).OrderByDescending(problem => problem.IsOutage)] };
+    public IReadOnlyList<Problem> Latest => _harms;
 
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -26,7 +24,7 @@ internal sealed class HarmWatch(LocalCluster cluster, Func<bool> isPaused, TimeP
         while (true)
         {
             var began = time.GetTimestamp();
-            _harms = isPaused() ? [] : HarmsOf(await FactsReader.ReadHarmsAsync(cluster, TimeSpan.Zero, time, cancellationToken), _harms);
+            _harms = isPaused() ? [] : HarmsOf(await FactsReader.ReadHarmsAsync(cluster, TimeSpan.Zero, time, cancellationToken));
 
             // While there are harms, the time goes into waiting for what fails, and their end should be seen soon.
             var pause = time.GetElapsedTime(began) * (_harms.Count > 0 ? 1 : PauseFactor);
@@ -36,8 +34,7 @@ internal sealed class HarmWatch(LocalCluster cluster, Func<bool> isPaused, TimeP
 
     /// <summary>Leaves out what a view shows by itself, and sooner: the processes and machines that are down, and the nodes' conditions.
     /// </summary>
-    /// <param name="before">The result of the previous examination, which says since when a harm is known.</param>
-    internal static List<Problem> HarmsOf(Facts facts, IReadOnlyList<Problem> before)
+    internal static List<Problem> HarmsOf(Facts facts)
     {
         var hasProcessProblems = Problems.Find(facts.Processes).Count > 0;
         var strained = (facts.Objects?.Nodes ?? []).Where(node => NodeStrain.Of(node).Count > 0).Select(node => node.Name).ToHashSet();
@@ -46,15 +43,13 @@ internal sealed class HarmWatch(LocalCluster cluster, Func<bool> isPaused, TimeP
             .. from result in Examination.Of(facts)
                from harm in ((CheckResult[])[result]).Roots().Index()
                where !IsInView(harm.Item)
-               let id = $"{result.Check.Alert} {harm.Index} {string.Join(' ', harm.Item.Places)}"
                orderby harm.Item.Part
                select new Problem(Capitalize(harm.Item.Title), harm.Item.Why, Works: "", Repair: "")
                {
-                   Id = id,
+                   Id = $"{result.Check.Alert} {harm.Index} {string.Join(' ', harm.Item.Places)}",
                    IsOutage = true,
                    RepairElsewhere = harm.Item.Fix,
                    Paths = harm.Item.Paths,
-                   Since = before.FirstOrDefault(known => known.Id == id)?.Since ?? facts.Now,
                },
         ];
 

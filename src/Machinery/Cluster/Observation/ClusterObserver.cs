@@ -21,6 +21,9 @@ public sealed class ClusterObserver(LocalCluster cluster, TimeProvider time)
     /// and changes are then combined.</summary>
     public bool Summarizes { get; init; }
 
+    /// <summary>The problems that are found by trying the cluster out, as they are last known.</summary>
+    public Func<IReadOnlyList<Problem>> Harms { get; init; } = () => [];
+
     /// <summary>Runs until cancelled.</summary>
     /// <param name="show">Called once a second.</param>
     public Task RunAsync(Func<ClusterView, CancellationToken, Task> show, CancellationToken cancellationToken) =>
@@ -62,7 +65,7 @@ public sealed class ClusterObserver(LocalCluster cluster, TimeProvider time)
             var view = new ClusterView(now, own, open, [], []);
             if (watch is not null) view = watch.Extend(view);
             var processes = view.Processes.ToList();
-            var (problems, changes) = timeline.Next(now, processes, Problems.OfNodes(view));
+            var (problems, changes) = timeline.Next(now, processes, Problems.OfNodes(view).Concat(Harms()));
             if (Summarizes && NodeSummary.IsNeeded(processes)) processes.RemoveAll(NodeSummary.IsNode);
             await show(view with { Processes = processes, Problems = problems, Changes = changes }, cancellationToken);
             await Task.Delay(Interval, time, cancellationToken);

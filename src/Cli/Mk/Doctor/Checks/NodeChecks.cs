@@ -30,7 +30,7 @@ internal static class NodeChecks
         from warning in facts.Objects!.Warnings
         where warning.InvolvedObject?.Kind == "Pod" && IsRefusal(warning.Reason)
         where facts.Now - SymptomChecks.LastSeen(warning) < SymptomChecks.Recent
-        where !PodTrial.IsTrial(warning.InvolvedObject!)
+        where !PodTrial.IsTrial(warning.InvolvedObject!) && !IsOfPastPressure(warning, facts.Objects)
         group warning by warning.Source?.Host ?? "" into ofNode
         where !facts.Objects.Nodes.Any(node => node.Name == ofNode.Key && NodeStrain.Of(node).Count > 0)
         let last = ofNode.MaxBy(SymptomChecks.LastSeen)!
@@ -38,6 +38,13 @@ internal static class NodeChecks
         select new Finding($"the node {ofNode.Key} has evicted or refused pods in the last two minutes: {pods}",
             $"{last.Reason}: {Advice.Quote(last.Message)}",
             $"kubectl get events -n {last.Namespace} --field-selector type=Warning").At(ofNode.Key);
+
+    /// <summary>Whether the node has reported the end of a pressure since the warning.</summary>
+    private static bool IsOfPastPressure(Event warning, ApiFacts api) => api.Nodes
+        .Where(node => node.Name == warning.Source?.Host)
+        .SelectMany(node => node.Status?.Conditions ?? [])
+        .Any(condition => condition is { Type: "MemoryPressure" or "DiskPressure" or "PIDPressure", Status: "False" }
+            && condition.LastTransitionTime?.Value >= SymptomChecks.LastSeen(warning));
 
     private static bool IsRefusal(string? reason) =>
         reason is "Evicted" or "UnexpectedAdmissionError" || reason?.StartsWith("OutOf", StringComparison.Ordinal) == true;

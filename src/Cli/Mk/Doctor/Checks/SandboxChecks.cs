@@ -30,11 +30,13 @@ internal static class SandboxChecks
 
     private static IEnumerable<Finding> CutOff(Facts facts) =>
         from result in facts.Trials ?? []
-        where result is { Trial: { Kind: TrialKind.Knock, Pod: null }, HasFailed: true }
-        join pod in facts.Objects!.Pods on result.Trial.Target equals pod.Uid
+        let isSilent = result is { Trial: { Kind: TrialKind.Knock, Pod: null }, HasFailed: true }
+        let lacksRoute = result is { Trial.Pod: not null, Failure: Trial.NoRoute }
+        where isSilent || lacksRoute
+        join pod in facts.Objects!.Pods on result.Trial.Pod ?? result.Trial.Target equals pod.Uid
         group pod by result.Node into pods
-        select new Finding($"pods on {pods.Key} are cut off from the network: {WorkloadChecks.Names([.. pods])}",
-            "They do not answer their own node. Another program may have taken down their links, or removed their routes.",
+        select new Finding($"pods on {pods.Key} are cut off from the network: {Advice.List(pods.Select(pod => pod.Key))}",
+            "They do not answer their own node, or have no route. Another program may have changed their links or their routes.",
             Restart([.. pods], facts)).At(pods.Key);
 
     private static IEnumerable<Finding> Stopped(Facts facts) =>

@@ -47,7 +47,8 @@ internal static class ServiceChecks
                select new Finding(
                    $"names do not resolve in pods on {pods.Key} ({pods.First().Failure}): {Advice.List(pods.Select(p => p.pod.Key))}",
                    $"{why} Other pods of that node get an answer.",
-                   $"look for firewall rules on {pods.Key} that drop the packets of these pods; {restart}").At(pods.Key),
+                   $"{SandboxChecks.Restart([.. pods.Select(p => p.pod)], facts)}; if that does not help, "
+                       + $"look for firewall rules on {pods.Key} that drop their packets").At(pods.Key),
         ];
     }
 
