@@ -75,7 +75,11 @@ public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<Compose
 
     private async Task ConsoleOpensAsync(string token)
     {
-        await Shell.UntilAsync("the doctor found no harm", async () => (await compose.ExecAsync("console", "mk doctor")).ExitCode == 0);
+        await Shell.UntilAsync("the doctor found no harm", async () =>
+        {
+            var doctor = await compose.ExecAsync("console", "mk doctor");
+            return (doctor.ExitCode == 0, doctor.Output + doctor.Error);
+        });
         await using var console = await ConsolePage.OpenAsync($"{ComposeFixture.ConsoleUrl}/#token={token}");
         await console.Page.Locator("[data-state=ok] .headline").WaitForAsync();
         await console.Page.GetByText("kubelet").First.WaitForAsync();
