@@ -261,6 +261,10 @@ groups:
         expr: mk_doctor_findings{check="ServiceWithoutPods"} > 0
         labels: { severity: critical }
         annotations: { summary: "A published Service has no pods.", fix: mk doctor }
+      - alert: MachineServiceStopped
+        expr: mk_doctor_findings{check="MachineServiceStopped"} > 0
+        labels: { severity: warning }
+        annotations: { summary: A signal has stopped a service of a machine., fix: mk doctor }
       - alert: MachineUnitFailed
         expr: mk_doctor_findings{check="MachineUnitFailed"} > 0
         labels: { severity: warning }

@@ -57,6 +57,16 @@ public sealed partial class MachineViewsTests
         WithCheckup(Of(M1, Off(M2), Dead), "m1", new Checkup { Uplink = new("eth0", HasRoute: false, null) }),
         "the network device eth0 of m1 is down", "sudo ip link set eth0 up", "mk store recover");
 
+    [Fact]
+    public void A_stopped_service_is_an_error_only_where_pods_do_not_start()
+    {
+        var facts = WithCheckup(Of(M1, M2, M3), "m2", new Checkup { StoppedServices = [new("dbus.service", 79)] });
+
+        Assert.Empty(Examination.Of(facts).Roots());
+        var harmed = facts with { PodStarts = [new("m2", "late")] };
+        Assert.Equal("on m2: sudo kill -CONT 79", Assert.Single(Examination.Of(harmed).Roots()).Fix);
+    }
+
     private static Facts WithCheckup(Facts facts, string machine, Checkup checkup) =>
         facts with { Checkups = new Dictionary<string, Checkup?> { [machine] = checkup } };
 

@@ -111,6 +111,8 @@ public static class Examination
         new("no certificate expires soon", "KubeClientCertificateExpiration", DataChecks.CertificatesAreValid)
         { Part = Part.Certificates, FindGap = f => f.CertificateFiles.Any(c => c.Start > f.Now) ? "the clock is in doubt" : null },
         MachineIsFit,
+        new("no service of a machine is stopped", "MachineServiceStopped", MachineChecks.ServicesRun)
+        { Part = Part.SystemService, Applies = HasMachines, FindGap = SymptomChecks.UnexaminedMachines },
         new("the kernel has the features that pods need", "KernelFeatureMissing", MachineChecks.KernelIsComplete) { Part = Part.Software },
         new("the volumes match the folders on the nodes", "VolumeFolderMismatch", VolumeChecks.MatchFolders, HasApi)
         { Part = Part.Volume, Applies = f => f.Folders is not null, FindGap = VolumeChecks.UnreadNodes },

@@ -17,6 +17,9 @@ internal enum Part
     Disk,
     Certificates,
     Software,
+
+    /// <summary>A service of the machine that the cluster may be waiting for, such as D-Bus or the journal.</summary>
+    SystemService,
     StoreData,
     StorePath,
 
@@ -81,6 +84,7 @@ internal static class Dependencies
         ProcessHealth or Api => needed is Certificates or Software or StorePath or ControlPlane or Machine or Process or NodeProcess
             or Connection or NodeObject or ProcessHealth,
         _ when needed is ControlPlane or Machine or Api => true,
+        NewPods or PodEnd when needed is SystemService => true,
         Node => needed is Software or Connection || OfPods.Contains(needed),
         PodNetwork => needed is NodeProcess or NodeObject,
         Sandbox => needed is Volume,

@@ -8,7 +8,8 @@ memory_seconds=150
 # Sets $doctor_exit, and $finding to the lines of the first harm.
 run_doctor() { # machine, file for the output
   doctor_exit=0
-  timeout --foreground 2m "$here/lab" run "$1" 'sudo mk doctor' </dev/null >"$2" 2>&1 || doctor_exit=$?
+  # Without a login, which would itself wait for a frozen D-Bus.
+  timeout --foreground 2m "$here/lab" root "$1" 'mk doctor' </dev/null >"$2" 2>&1 || doctor_exit=$?
   finding=$(awk 'found && !/^ / { exit } /^✗ / { found = 1 } found' "$2")
 }
 

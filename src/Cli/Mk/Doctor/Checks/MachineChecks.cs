@@ -28,6 +28,13 @@ internal static class MachineChecks
                "Pods or processes cannot start without them.", $"{facts.On(machine.Name)}sudo mk up").At(machine.Name),
     ];
 
+    public static IEnumerable<Finding> ServicesRun(Facts facts) =>
+        from machine in facts.Checkups
+        from service in machine.Value?.StoppedServices ?? []
+        where service?.Pid > 1
+        select new Finding($"a signal has stopped {Advice.Quote(service.Unit)} on {machine.Key}",
+            "Programs that need this service wait for it.", $"{facts.On(machine.Key)}sudo kill -CONT {service.Pid}").At(machine.Key);
+
     public static IEnumerable<Finding> KernelIsComplete(Facts facts) => facts.Machine.MissingKernelFeatures.Select(f =>
         new Finding($"the kernel has no {f}", "Pods cannot start, or cannot reach Services.", $"sudo modprobe {f}")
             .At(facts.OwnPlaces()));

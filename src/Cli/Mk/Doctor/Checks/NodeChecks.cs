@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;

@@ -10,6 +10,8 @@ public sealed record Checkup
     /// <summary>The services and mounts that systemd lists as failed.</summary>
     public IReadOnlyList<string> FailedUnits { get => field ?? []; init; }
 
+    public IReadOnlyList<StoppedService> StoppedServices { get => field ?? []; init; }
+
     /// <summary>The mount units that the cluster's units require, and that are not active.</summary>
     public IReadOnlyList<string> MissingMounts { get => field ?? []; init; }
 

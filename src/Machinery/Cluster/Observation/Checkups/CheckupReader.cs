@@ -10,7 +10,7 @@ namespace MiniKube.Machinery.Cluster.Observation.Checkups;
 /// <summary>Examines this machine, or has the agent of another machine examine that.</summary>
 public sealed class CheckupReader(LocalCluster cluster, TimeProvider time)
 {
-    private static readonly TimeSpan MetricsLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5);
 
     /// <summary>For a machine of <c>mk init</c> or <c>mk join</c>.</summary>
     public async Task<Checkup> ReadAsync(CancellationToken cancellationToken)
@@ -24,6 +24,7 @@ public sealed class CheckupReader(LocalCluster cluster, TimeProvider time)
             Limits = await ReadLimitsAsync(cancellationToken).ConfigureAwait(false),
             Disks = await disks.ConfigureAwait(false),
             FailedUnits = await units.ConfigureAwait(false),
+            StoppedServices = StoppedService.FindAll(),
             MissingMounts = await mounts.ConfigureAwait(false),
             Pods = await pods.ConfigureAwait(false),
             Uplink = Uplink.Read(cluster.Spec.RequireMachine().Address),
@@ -50,7 +51,7 @@ public sealed class CheckupReader(LocalCluster cluster, TimeProvider time)
     /// through the API.</summary>
     public async Task<IReadOnlyList<ReachedLimit>> ReadLimitsAsync(CancellationToken cancellationToken)
     {
-        using var http = HealthProbe.CreateClient(MetricsLimit);
+        using var http = HealthProbe.CreateClient(AnswerLimit);
         var running = cluster.Processes.Where(process => process.Find() is { IsPaused: false });
         var limits = await Task.WhenAll(running.Select(async process =>
             ReachedLimit.In(process.Name, await ReadMetricsAsync(process, http, cancellationToken).ConfigureAwait(false))))
@@ -106,9 +107,16 @@ public sealed class CheckupReader(LocalCluster cluster, TimeProvider time)
     private async Task<string> AskSystemdAsync(string[] arguments, CancellationToken cancellationToken)
     {
         if (!cluster.Spec.RequireMachine().HasSystemd) return "";
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(AnswerLimit);
         try
         {
-            return (await new SystemdHost().TryAsync(arguments, cancellationToken).ConfigureAwait(false)).Output;
+            return (await new SystemdHost().TryAsync(arguments, limit.Token).ConfigureAwait(false)).Output;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return ""; // The rest of the checkup may show why systemd does not answer.
         }
         catch (ClusterException)
         {
