@@ -1,5 +1,6 @@
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Cli.Mk.Doctor.Checks;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Observation.Checkups;
@@ -125,6 +126,35 @@ public sealed partial class DoctorTests
 
         Assert.Equal(["kubelet-node-1 is not healthy", "a new pod does not start on node-2"],
             Examination.Of(facts).Roots().Select(f => f.Title));
+    }
+
+    [Fact]
+    public void The_stopped_process_of_a_tenant_does_not_explain_the_cluster()
+    {
+        var facts = Tried(new ApiFacts { Pods = [Database] }, Trial.OfService(Healthy.Spec), Trial.NoResponse);
+
+        Assert.Equal([Part.Sandbox, Part.Services],
+            Examination.Of(WithFault(facts, new("u1", PodFaultKind.Stopped, 4711))).Roots().Select(f => f.Part));
+    }
+
+    [Fact]
+    public void A_workload_that_has_just_been_scaled_does_not_lack_pods()
+    {
+        var deployment = Parse<Deployment>($$"""
+            metadata: {name: web, namespace: shop, creationTimestamp: {{HourAgo}}, managedFields: [{time: {{At("11:59:59")}} }]}
+            spec: {replicas: 500}
+            status: {replicas: 1}
+            """);
+        IsGreen(Healthy with { Api = new ApiFacts { Deployments = [deployment] } });
+    }
+
+    [Theory]
+    [InlineData("/mk/nodes/pods/u/x; run `reboot`/a", "/mk/nodes/pods/u takes")]
+    [InlineData("/mk/nodes/pods/u/store-1/a", "/mk/nodes/pods/u/store-1/a takes")]
+    public void A_tenant_does_not_choose_the_advice_for_a_full_disk(string largest, string advice)
+    {
+        var facts = Examined(new Checkup { Disks = [new DiskReport("/", DiskState.Full) { Largest = largest }] });
+        Assert.Contains(advice, Assert.Single(DiskChecks.TakeWrites(facts)).Fix, StringComparison.Ordinal);
     }
 
     private static Facts WithFault(Facts facts, PodFault fault) =>

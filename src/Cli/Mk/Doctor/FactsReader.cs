@@ -31,7 +31,7 @@ internal static class FactsReader
         var facts = await ObserveAsync(cluster, TimeSpan.Zero, isBrief: false, time, cancellationToken);
         var starts = facts.CanTry && facts.Api is not null ? PodTrial.RunAsync(cluster, facts, time, cancellationToken) : null;
         var otherClusters = OtherClusters.ReadAsync(cluster, facts, time, cancellationToken);
-        facts = await TryAsync(cluster, facts, time, cancellationToken);
+        facts = await TryAsync(cluster, facts, isBrief: false, time, cancellationToken);
 
         var seesBackups = Environment.IsPrivilegedProcess && facts.Kind.HasNewestBackups(facts);
         var backups = seesBackups ? OwnBackups.Read(cluster.Paths.Backups, await otherClusters) : null;
@@ -50,18 +50,22 @@ internal static class FactsReader
     /// <summary>The facts that show harms, for <c>mk status</c> and <c>mk watch</c>. This changes no object of the cluster.</summary>
     /// <param name="sample">How long to measure the CPU usage.</param>
     public static async Task<Facts> ReadHarmsAsync(LocalCluster cluster, TimeSpan sample, TimeProvider time,
-        CancellationToken cancellationToken) =>
-        await TryAsync(cluster, await ObserveAsync(cluster, sample, isBrief: true, time, cancellationToken), time, cancellationToken);
+        CancellationToken cancellationToken)
+    {
+        var facts = await ObserveAsync(cluster, sample, isBrief: true, time, cancellationToken);
+        return await TryAsync(cluster, facts, isBrief: true, time, cancellationToken);
+    }
 
     /// <summary>Tries all paths and has each machine examine itself, all at once, so that the waits for what fails do not add up.</summary>
-    private static async Task<Facts> TryAsync(LocalCluster cluster, Facts facts, TimeProvider time, CancellationToken cancellationToken)
+    private static async Task<Facts> TryAsync(LocalCluster cluster, Facts facts, bool isBrief, TimeProvider time,
+        CancellationToken cancellationToken)
     {
         if (!facts.Kind.HasRealNodes) return facts;
 
         var reader = new TrialReader(cluster, facts, time);
         var podNetwork = TestPodNetworkAsync(cluster, facts.Machines, time, cancellationToken);
         var paths = reader.ReadPathsAsync(cancellationToken);
-        var reports = ReadCheckupsAsync(cluster, facts.Machines, time, cancellationToken);
+        var reports = ReadCheckupsAsync(cluster, facts.Machines, isBrief, time, cancellationToken);
         var limits = ReadLimitsAsync(cluster, facts, time, cancellationToken);
         var metrics = facts.CanTry && !facts.IsWorker ? ObjectReader.ReadMetricsAsync(cluster, cancellationToken) : null;
         var trials = facts.CanTry ? await reader.ReadAsync(cancellationToken) : null;
@@ -119,7 +123,7 @@ internal static class FactsReader
     }
 
     private static async Task<Dictionary<string, Checkup?>> ReadCheckupsAsync(LocalCluster cluster, IReadOnlyList<MachineStatus> machines,
-        TimeProvider time, CancellationToken cancellationToken)
+        bool isBrief, TimeProvider time, CancellationToken cancellationToken)
     {
         var reader = new CheckupReader(cluster, time);
         var checkups = await Task.WhenAll(machines.Select(async machine => (machine.Name, Checkup: await ReadAsync(machine))));
@@ -131,8 +135,8 @@ internal static class FactsReader
 
             // The agent is root, so it sees more of this machine than an ordinary user does.
             var asksAgent = !machine.IsLocal || !Environment.IsPrivilegedProcess;
-            var answer = asksAgent ? await reader.AskAsync(machine.Machine, cancellationToken) : null;
-            return answer ?? (machine.IsLocal ? await reader.ReadAsync(cancellationToken) : null);
+            var answer = asksAgent ? await reader.AskAsync(machine.Machine, isBrief, cancellationToken) : null;
+            return answer ?? (machine.IsLocal ? await reader.ReadAsync(isBrief, cancellationToken) : null);
         }
     }
 

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -50,6 +51,9 @@ public sealed record Finding(string Title, string Why, string Fix)
     /// <summary>The nodes on which it was found; empty if it concerns the whole cluster.</summary>
     internal IReadOnlyList<string> Places { get; init; } = [];
 
+    /// <summary>The pods that it is about; empty if it is not about single pods.</summary>
+    internal IReadOnlyList<Pod> Pods { get; init; } = [];
+
     /// <summary>The connections that fail, if it is about those between its places.</summary>
     internal IReadOnlyList<BrokenPath> Paths { get; init; } = [];
 
@@ -57,6 +61,8 @@ public sealed record Finding(string Title, string Why, string Fix)
     internal bool IsSymptom { get; init; }
 
     internal Finding At(params IEnumerable<string?> nodes) => this with { Places = [.. nodes.Select(node => node ?? "").Distinct()] };
+
+    internal Finding Of(params IEnumerable<Pod> pods) => At(pods.Select(pod => pod.Spec?.NodeName)) with { Pods = [.. pods] };
 }
 
 /// <summary>A question that the doctor asks.</summary>

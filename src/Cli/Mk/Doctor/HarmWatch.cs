@@ -24,7 +24,7 @@ internal sealed class HarmWatch(LocalCluster cluster, Func<bool> isPaused, TimeP
         while (true)
         {
             var began = time.GetTimestamp();
-            _harms = isPaused() ? [] : HarmsOf(await FactsReader.ReadHarmsAsync(cluster, TimeSpan.Zero, time, cancellationToken));
+            _harms = isPaused() ? [] : await ExamineAsync(cancellationToken);
 
             // While there are harms, the time goes into waiting for what fails, and their end should be seen soon.
             var pause = time.GetElapsedTime(began) * (_harms.Count > 0 ? 1 : PauseFactor);
@@ -41,12 +41,12 @@ internal sealed class HarmWatch(LocalCluster cluster, Func<bool> isPaused, TimeP
         return
         [
             .. from result in Examination.Of(facts)
-               from harm in ((CheckResult[])[result]).Roots().Index()
-               where !IsInView(harm.Item)
+               from same in ((CheckResult[])[result]).Roots().Where(root => !IsInView(root)).GroupBy(Subject)
+               from harm in same.Index()
                orderby harm.Item.Part
                select new Problem(Capitalize(harm.Item.Title), harm.Item.Why, Works: "", Repair: "")
                {
-                   Id = $"{result.Check.Alert} {harm.Index} {string.Join(' ', harm.Item.Places)}",
+                   Id = $"{result.Check.Alert} {same.Key} {harm.Index}",
                    IsOutage = true,
                    RepairElsewhere = harm.Item.Fix,
                    Paths = harm.Item.Paths,
@@ -62,6 +62,22 @@ internal sealed class HarmWatch(LocalCluster cluster, Func<bool> isPaused, TimeP
             _ => false,
         };
     }
+
+    /// <summary>What fails on this machine, such as its disk, must not end the watching.</summary>
+    private async Task<List<Problem>> ExamineAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return HarmsOf(await FactsReader.ReadHarmsAsync(cluster, TimeSpan.Zero, time, cancellationToken));
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            return [new Problem("The cluster cannot be examined", Advice.Quote(e.Message), "", "") { Id = "examination", IsOutage = true }];
+        }
+    }
+
+    /// <summary>The title without its reason and its list of names, which change while a harm lasts.</summary>
+    private static string Subject(Finding harm) => harm.Title.Split([": ", " ("], StringSplitOptions.None)[0];
 
     /// <summary>A title that begins with the name of a machine or a process keeps its spelling.</summary>
     private static string Capitalize(string title) =>

@@ -46,9 +46,18 @@ internal static class Verdict
 
     private static bool Explains(Finding cause, Finding effect)
     {
+        if (!Concerns(cause, effect)) return false;
+
         var needed = cause.Part!.Value;
         var part = effect.Part!.Value;
         var isOnSameNode = cause.Places.Count == 0 || cause.Places.Any(effect.Places.Contains);
         return part.NeedsEverywhere(needed) || (isOnSameNode && part.NeedsOnItsNode(needed));
+    }
+
+    /// <summary>Others depend on the pods of add-ons. A fault of any other pod explains only what is wrong with that same pod.</summary>
+    private static bool Concerns(Finding cause, Finding effect)
+    {
+        if (cause.Pods.Count == 0 || cause.Pods.Any(pod => AddonPods.All.Any(addon => addon.Includes(pod)))) return true;
+        return effect.Pods.Count > 0 && effect.Pods.All(cause.Pods.Contains);
     }
 }

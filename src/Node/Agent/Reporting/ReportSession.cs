@@ -74,7 +74,7 @@ internal sealed class ReportSession(AgentChannel channel, LocalCluster cluster, 
                 var outcomes = await new TrialRunner(cluster, time).AnswerAsync(request.Trials ?? [], cancellationToken);
                 return new AgentReply { Outcomes = outcomes };
             case AgentRequest.Examine:
-                var checkup = await new CheckupReader(cluster, time).ReadAsync(cancellationToken);
+                var checkup = await new CheckupReader(cluster, time).ReadAsync(request.IsBrief, cancellationToken);
                 return new AgentReply { Checkup = isAdministrator ? checkup : checkup with { Pods = null } };
             case AgentRequest.Probe:
                 return await ProbeAsync(request.Targets ?? [], cancellationToken);

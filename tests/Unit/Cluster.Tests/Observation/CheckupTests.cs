@@ -20,6 +20,12 @@ public sealed class CheckupTests
         3 0 7:0 /pods/u/volumes/kubernetes.io~configmap/c/..2026_05_01/conf//deleted /etc/app ro - ext4 /dev/sda rw
         """));
 
+    [Theory]
+    [InlineData("eth0\t00000000\t0101A8C0\t0003\t0\t0\t0\t00000000\t0\t0\t0", "192.168.1.1")]
+    [InlineData("eth0\t0001F40A\t0C01A8C0\t0003\t0\t0\t0\t00FFFFFF\t0\t0\t0", null)]
+    public void The_route_to_the_pods_of_another_machine_is_not_a_default_route(string route, string? gateway) =>
+        Assert.Equal(gateway, Uplink.DefaultGatewayIn([route])?.ToString());
+
     [Fact]
     public void Failed_units_are_those_of_others()
     {

@@ -25,10 +25,7 @@ internal static class DeletionChecks
         group (pod, cause.Fix) by cause.Why into pods
         select new Finding($"pods are stuck in Terminating: {WorkloadChecks.Names([.. pods.Select(p => p.pod)])}",
             pods.Key, pods.First().Fix)
-        {
-            Role = pods.All(p => IsBeingCleanedUp(p.pod, facts.Now)) ? Role.Risk : Role.Harm,
-            Places = [.. pods.Select(p => p.pod.Spec?.NodeName ?? "").Distinct()],
-        };
+        { Role = pods.All(p => IsBeingCleanedUp(p.pod, facts.Now)) ? Role.Risk : Role.Harm }.Of(pods.Select(p => p.pod));
 
     public static IEnumerable<Finding> NamespacesAreDeleted(Facts facts) =>
         from ns in facts.Api!.Namespaces

@@ -64,14 +64,17 @@ internal static partial class DiskChecks
 
     private static string MakeRoom(DiskReport disk, Facts facts)
     {
-        if (disk.Largest is not { } path) return "free space or inodes, or enlarge the disk; `df -h` and `df -i` show what is left";
+        // A tenant can name a file, so the path ends before the first name that could be taken for a part of the advice.
+        var names = (disk.Largest ?? "").Split('/').Skip(1).TakeWhile(name => PlainPath().IsMatch($"/{name}")).ToList();
+        var path = "/" + string.Join('/', names);
+        if (names.Count == 0) return "free space or inodes, or enlarge the disk; `df -h` and `df -i` show what is left";
 
         var size = string.Create(CultureInfo.InvariantCulture, $"{disk.LargestBytes / (double)(1 << 30):0.0} GiB");
         var volume = facts.Api?.Volumes.FirstOrDefault(v => v.Spec?.Local?.Path is { } folder
             && $"{path}/".StartsWith($"{folder}/", StringComparison.Ordinal));
         if (volume?.Spec?.ClaimRef is { } claim)
             return $"make room in the volume of the claim {claim.Namespace}/{claim.Name}, or enlarge the disk; {path} takes {size}";
-        if (path.Contains("/store-1/", StringComparison.Ordinal)) return DataChecks.FreeSpace;
+        if (names.Contains("store-1") && !names.Contains("nodes") && !names.Contains("volumes")) return DataChecks.FreeSpace;
 
         return $"free space, or enlarge the disk; {path} takes {size}";
     }

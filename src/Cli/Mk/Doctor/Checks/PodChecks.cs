@@ -28,7 +28,7 @@ internal static class PodChecks
             select new Finding($"pods are not running ({pods.Key.Failure}): {WorkloadChecks.Names([.. pods])}",
                 "They cannot serve requests or do any work." + api.LastWarning(pods.First()),
                 pods.Key.IsStranded ? "bring the node back; see `mk status`" : Inspection(pods.First(), pods.Key.Failure))
-                .At(pods.Select(pod => pod.Spec?.NodeName));
+                .Of(pods);
         return failing.Concat(MissingPods(facts));
     }
 
@@ -102,7 +102,7 @@ internal static class PodChecks
                where !api.Namespaces.Any(ns => ns.Name == workload.Item.Namespace && ns.IsBeingDeleted)
                let creator = api.ReplicaSets.FirstOrDefault(s => s.ControllerRef?.Uid == workload.Item.Uid && s.Spec?.Replicas > 0)
                let warning = api.LastWarning(creator ?? workload.Item)
-               where warning.Length > 0 || IsPastStart(workload.Item, facts.Now)
+               where HasRecentWarning(creator ?? workload.Item, facts) || facts.Now - LastWrite(workload.Item) > MaxStartTime
                group (workload, warning) by workload.Kind into same
                let first = same.First()
                let names = Advice.List(same.Select(w => $"{same.Key} {w.workload.Item.Key} has {w.workload.Has} of {w.workload.Wants}"))
@@ -110,6 +110,13 @@ internal static class PodChecks
                    $"kubectl describe {same.Key} {first.workload.Item.Name} -n {first.workload.Item.Namespace}")
                { Part = Part.Workload };
     }
+
+    private static bool HasRecentWarning(IKubeObject item, Facts facts) => facts.Api!.Warnings
+        .Any(warning => warning.InvolvedObject?.Uid == item.Uid && facts.Now - SymptomChecks.LastSeen(warning) < SymptomChecks.Recent);
+
+    /// <summary>A workload that has just been scaled, or whose status still changes, is making progress.</summary>
+    private static DateTimeOffset? LastWrite(IKubeObject item) =>
+        (item.Metadata?.ManagedFields ?? []).Select(entry => entry.Time?.Value).Append(item.Metadata?.CreationTimestamp?.Value).Max();
 
     /// <summary>Leaves out what waits by design: a StatefulSet for a pod to be ready, and a Job that is suspended or between attempts.
     /// </summary>

@@ -37,7 +37,7 @@ internal static class SandboxChecks
         group pod by result.Node into pods
         select new Finding($"pods on {pods.Key} are cut off from the network: {Advice.List(pods.Select(pod => pod.Key))}",
             "They do not answer their own node, or have no route. Another program may have changed their links or their routes.",
-            Restart([.. pods], facts)).At(pods.Key);
+            Restart([.. pods], facts)).Of(pods);
 
     private static IEnumerable<Finding> Stopped(Facts facts) =>
         from each in Faults(facts, PodFaultKind.Stopped)
@@ -45,14 +45,14 @@ internal static class SandboxChecks
         let pids = string.Join(' ', faults.Select(each => each.Fault.Pid).Distinct())
         select new Finding($"processes of pods on {faults.Key} are stopped: {Advice.List(faults.Select(each => each.Pod.Key))}",
             "A signal has stopped a container, or the runtime's shim above it. The container then does not work, or cannot be ended.",
-            $"{facts.On(faults.Key)}sudo kill -CONT {pids}").At(faults.Key);
+            $"{facts.On(faults.Key)}sudo kill -CONT {pids}").Of(faults.Select(each => each.Pod));
 
     private static IEnumerable<Finding> WithoutVolume(Facts facts) =>
         from each in Faults(facts, PodFaultKind.LostVolume)
         where each.Pod.IsActive
         select new Finding($"the pod {each.Pod.Key} on {each.Node} has lost its volume at {Advice.Quote(each.Fault.Path)}",
             "The folder has been deleted on the machine, so the pod can neither read nor create files there.",
-            Restart([each.Pod], facts)).At(each.Node);
+            Restart([each.Pod], facts)).Of(each.Pod);
 
     /// <summary>A node speaks only for its own pods.</summary>
     private static IEnumerable<(string Node, Pod Pod, PodFault Fault)> Faults(Facts facts, PodFaultKind kind) =>

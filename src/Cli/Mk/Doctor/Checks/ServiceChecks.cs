@@ -48,7 +48,7 @@ internal static class ServiceChecks
                    $"names do not resolve in pods on {pods.Key} ({pods.First().Failure}): {Advice.List(pods.Select(p => p.pod.Key))}",
                    $"{why} Other pods of that node get an answer.",
                    $"{SandboxChecks.Restart([.. pods.Select(p => p.pod)], facts)}; if that does not help, "
-                       + $"look for firewall rules on {pods.Key} that drop their packets").At(pods.Key),
+                       + $"look for firewall rules on {pods.Key} that drop their packets").Of(pods.Select(p => p.pod)),
         ];
     }
 

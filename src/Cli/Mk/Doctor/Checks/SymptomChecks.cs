@@ -29,7 +29,7 @@ internal static class SymptomChecks
         select new Finding($"containers keep ending ({same.Key}): {names}",
             "They drop their connections and their work each time." + facts.Api!.LastWarning(first.pod),
             $"kubectl logs {first.pod.Name} -n {first.pod.Namespace} -c {first.container.Name} --previous")
-            .At(same.Select(each => each.pod.Spec?.NodeName));
+            .Of(same.Select(each => each.pod));
 
     public static IEnumerable<Finding> NoWarningRepeats(Facts facts) =>
         from warning in facts.Api!.Warnings

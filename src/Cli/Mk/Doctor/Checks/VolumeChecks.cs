@@ -39,7 +39,7 @@ internal static class VolumeChecks
             $"{facts.On(bound.Node)}copy its files back to {path}; or to start with an empty volume: "
                 + $"sudo mkdir -p -m 700 {Path.GetDirectoryName(path)} && sudo mkdir -m 777 {path}"
                 + (users.Count > 0 ? $"; in both cases, then restart its pods: {SandboxChecks.Restart(users, facts)}" : ""))
-        { Role = isNeeded ? Role.Cause : Role.Risk, Places = [bound.Node] };
+        { Role = isNeeded ? Role.Cause : Role.Risk, Places = [bound.Node], Pods = users };
 
     /// <summary>An empty folder loses nothing, and is created just before its volume.</summary>
     private static IEnumerable<Finding> Unlisted(Facts facts)

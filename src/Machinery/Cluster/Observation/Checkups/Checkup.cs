@@ -5,15 +5,15 @@ namespace MiniKube.Machinery.Cluster.Observation.Checkups;
 public sealed record Checkup
 {
     /// <summary>Those that the cluster keeps data on. Empty if they could not be tried, which needs root.</summary>
-    public IReadOnlyList<DiskReport> Disks { get => field ?? []; init; }
+    public IReadOnlyList<DiskReport> Disks { get => Present(field); init; }
 
     /// <summary>The services and mounts that systemd lists as failed.</summary>
-    public IReadOnlyList<string> FailedUnits { get => field ?? []; init; }
+    public IReadOnlyList<string> FailedUnits { get => Present(field); init; }
 
-    public IReadOnlyList<StoppedService> StoppedServices { get => field ?? []; init; }
+    public IReadOnlyList<StoppedService> StoppedServices { get => Present(field); init; }
 
     /// <summary>The mount units that the cluster's units require, and that are not active.</summary>
-    public IReadOnlyList<string> MissingMounts { get => field ?? []; init; }
+    public IReadOnlyList<string> MissingMounts { get => Present(field); init; }
 
     /// <summary>Null if the machine's pods were not inspected, which needs root.</summary>
     public IReadOnlyList<PodFault>? Pods { get; init; }
@@ -22,9 +22,12 @@ public sealed record Checkup
     public UplinkReport? Uplink { get; init; }
 
     /// <summary>The packages whose programs the cluster needs, and lacks.</summary>
-    public IReadOnlyList<string> MissingPackages { get => field ?? []; init; }
+    public IReadOnlyList<string> MissingPackages { get => Present(field); init; }
 
-    public IReadOnlyList<ReachedLimit> Limits { get => field ?? []; init; }
+    public IReadOnlyList<ReachedLimit> Limits { get => Present(field); init; }
+
+    /// <summary>The report of another machine may lack a list, or have null in one.</summary>
+    private static List<T> Present<T>(IReadOnlyList<T>? items) => [.. (items ?? []).OfType<T>()];
 }
 
 /// <summary>What has become of a small write.</summary>

@@ -13,9 +13,10 @@ public sealed class CheckupReader(LocalCluster cluster, TimeProvider time)
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5);
 
     /// <summary>For a machine of <c>mk init</c> or <c>mk join</c>.</summary>
-    public async Task<Checkup> ReadAsync(CancellationToken cancellationToken)
+    /// <param name="isBrief">Whether costly details are left out, unless they explain a harm.</param>
+    public async Task<Checkup> ReadAsync(bool isBrief, CancellationToken cancellationToken)
     {
-        var disks = DiskProbe.ReadAsync(cluster.Paths, cancellationToken);
+        var disks = DiskProbe.ReadAsync(cluster.Paths, isBrief, cancellationToken);
         var units = ReadFailedUnitsAsync(cancellationToken);
         var mounts = ReadMissingMountsAsync(cancellationToken);
         var pods = Task.Run(PodInspection.Read, cancellationToken);
@@ -33,12 +34,12 @@ public sealed class CheckupReader(LocalCluster cluster, TimeProvider time)
     }
 
     /// <returns>Null if the agent does not respond, or is of a version without checkups.</returns>
-    public async Task<Checkup?> AskAsync(KnownMachine machine, CancellationToken cancellationToken)
+    public async Task<Checkup?> AskAsync(KnownMachine machine, bool isBrief, CancellationToken cancellationToken)
     {
         try
         {
             using var agent = await new SurveyReader(cluster, time).ConnectAsync(machine, cancellationToken).ConfigureAwait(false);
-            var request = new AgentRequest(AgentRequest.Examine);
+            var request = new AgentRequest(AgentRequest.Examine) { IsBrief = isBrief };
             return (await agent.AskAsync(request, SurveyReader.ReportLimit, cancellationToken).ConfigureAwait(false)).Checkup;
         }
         catch (IOException)

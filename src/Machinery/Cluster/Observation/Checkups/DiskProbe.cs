@@ -10,19 +10,24 @@ internal static class DiskProbe
     /// <summary>With less than this part free, the store's member and the kubelet already act as if the disk were full.</summary>
     private const double FullBelow = 0.02;
 
-    private const double NearlyFullBelow = 0.3;
+    /// <summary>Below the first part, the doctor warns. Below the second, the kubelet evicts pods by default.</summary>
+    private const double NearlyFullBelow = 0.3, EvictingBelow = 0.15;
+
     private const string SearchSeconds = "4";
 
     private static readonly TimeSpan WriteLimit = TimeSpan.FromSeconds(8);
 
-    public static async Task<IReadOnlyList<DiskReport>> ReadAsync(ClusterPaths paths, CancellationToken cancellationToken)
+    /// <param name="isBrief">Whether to search for what fills a disk only if that does harm. The search reads much.</param>
+    public static async Task<IReadOnlyList<DiskReport>> ReadAsync(ClusterPaths paths, bool isBrief, CancellationToken cancellationToken)
     {
         if (!Environment.IsPrivilegedProcess) return [];
 
         string[] folders = [paths.Root, paths.Store(1), paths.Volumes, paths.Node(1), "/run"];
         var mounts = DriveInfo.GetDrives().Select(drive => drive.Name).ToList();
         var disks = folders.Where(Directory.Exists).Select(StateFiles.Resolve).GroupBy(folder => MountOf(folder, mounts));
-        return await Task.WhenAll(disks.Select(disk => ReadAsync(disk.Key, disk.First(), cancellationToken))).ConfigureAwait(false);
+        var searchBelow = isBrief ? EvictingBelow : NearlyFullBelow;
+        return await Task.WhenAll(disks.Select(disk => ReadAsync(disk.Key, disk.First(), searchBelow, cancellationToken)))
+            .ConfigureAwait(false);
     }
 
     /// <summary>Follows the largest entries down to the one whose space is not mostly that of a single entry inside it.</summary>
@@ -66,7 +71,7 @@ internal static class DiskProbe
 
     private static bool IsInside(string path, string folder) => $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
 
-    private static async Task<DiskReport> ReadAsync(string mount, string folder, CancellationToken cancellationToken)
+    private static async Task<DiskReport> ReadAsync(string mount, string folder, double searchBelow, CancellationToken cancellationToken)
     {
         var state = await WriteAsync(folder, cancellationToken).ConfigureAwait(false);
         if (state is not (DiskState.Writable or DiskState.Full)) return new DiskReport(mount, state);
@@ -74,7 +79,7 @@ internal static class DiskProbe
         var drive = new DriveInfo(folder);
         var freePart = (double)drive.AvailableFreeSpace / drive.TotalSize;
         var report = new DiskReport(mount, freePart < FullBelow ? DiskState.Full : state);
-        if (freePart >= NearlyFullBelow) return report;
+        if (freePart >= searchBelow) return report;
 
         // On a large disk, the search may be cut short. So it begins with the state folder, which has the volumes.
         var threshold = (drive.TotalSize / 20).ToString(CultureInfo.InvariantCulture);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
@@ -16,16 +17,25 @@ public static class Uplink
     /// <summary>It does not survive a boot, so a machine that is meant to have no default route does not miss one.</summary>
     private const string GatewayFile = "/run/mk-gateway";
 
+    private const string Any = "00000000";
+
     /// <summary>Reserved for documentation (RFC 5737), so only a default route leads there.</summary>
     private static readonly IPEndPoint Outside = new(IPAddress.Parse("203.0.113.1"), 9);
 
     /// <summary>Records the present default gateway, if there is one.</summary>
     public static void RememberGateway()
     {
-        var gateways = NetworkInterface.GetAllNetworkInterfaces().SelectMany(device => device.GetIPProperties().GatewayAddresses);
-        var gateway = gateways.FirstOrDefault(each => each.Address.AddressFamily == AddressFamily.InterNetwork);
-        if (gateway is not null) File.WriteAllText(GatewayFile, gateway.Address.ToString());
+        if (DefaultGatewayIn(File.ReadLines("/proc/net/route")) is { } gateway) File.WriteAllText(GatewayFile, gateway.ToString());
     }
+
+    /// <summary>Unlike <see cref="IPInterfaceProperties.GatewayAddresses"/>, this leaves out the gateways of other routes, such as those to
+    /// the pods of other machines.</summary>
+    /// <param name="routes">The lines of <c>/proc/net/route</c>: device, destination, gateway, four other fields, and the mask.</param>
+    internal static IPAddress? DefaultGatewayIn(IEnumerable<string> routes) => (
+        from line in routes
+        let fields = line.Split('\t')
+        where fields is [_, Any, not Any, _, _, _, _, Any, ..]
+        select new IPAddress(long.Parse(fields[2], NumberStyles.HexNumber, CultureInfo.InvariantCulture))).FirstOrDefault();
 
     internal static UplinkReport Read(string machineAddress)
     {

@@ -33,6 +33,9 @@ public sealed record AgentRequest(string Verb, double SampleSeconds = 0, IReadOn
     public const string Examine = "examine";
 
     public IReadOnlyList<Trial>? Trials { get; init; }
+
+    /// <summary>For <see cref="Examine"/>: see <see cref="CheckupReader.ReadAsync"/>.</summary>
+    public bool IsBrief { get; init; }
 }
 
 /// <param name="Error">Why the request has failed; null if it has not.</param>
