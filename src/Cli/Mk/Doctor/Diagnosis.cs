@@ -31,7 +31,7 @@ public static class Diagnosis
     /// <summary>These parts show only effects, so an error there that follows from no other has a cause that no check knows.</summary>
     private static string Why(Finding finding) =>
         finding is { Severity: Severity.Error, Part: Part.NewPods or Part.Pod or Part.Workload or Part.Services or Part.Names }
-            ? $"{finding.Why} No check knows the cause."
+            ? $"{finding.Why.TrimEnd('.')}. No check knows the cause."
             : finding.Why;
 
     private static string Follow(IEnumerable<Finding> symptoms) => symptoms.Select(f => "  " + Headline(f)).ToList() is [_, ..] lines
