@@ -91,7 +91,7 @@ internal sealed class ObjectInventory
     {
         lock (_gate)
         {
-            if (_nodes.Count - _real.Count <= MaxDrawnNodes) return ViewOf(_nodes.Keys);
+            if (_nodes.Count - _real.Count <= MaxDrawnNodes) return ViewOf([.. _nodes.Keys]);
             var attention = new NodeCards(_attention.Count, [.. _attention.Take(MaxCards).Select(name => Card(name, MaxPodsInCard))]);
             return ViewOf([.. _real.Take(MaxRealNodes)]) with
             {
@@ -143,7 +143,7 @@ internal sealed class ObjectInventory
 
     private NodeView Shown(string node) => Devices.AddTo(_nodes[node], PodsOn(node)) with { PodCount = PodsOn(node).Count };
 
-    private ObjectsView ViewOf(IReadOnlyCollection<string> nodes)
+    private ObjectsView ViewOf(List<string> nodes)
     {
         var podsInCard = Math.Clamp(MaxPods / Math.Max(1, nodes.Count), 1, MaxPodsInCard);
         var names = nodes.Order(StringComparer.Ordinal).ToList();

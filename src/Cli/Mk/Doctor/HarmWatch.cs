@@ -14,7 +14,7 @@ internal sealed class HarmWatch(LocalCluster cluster, Func<bool> isPaused, TimeP
 
     private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(5), MaxPause = TimeSpan.FromMinutes(1);
 
-    private volatile IReadOnlyList<Problem> _harms = [];
+    private volatile List<Problem> _harms = [];
 
     public IReadOnlyList<Problem> Latest => _harms;
 

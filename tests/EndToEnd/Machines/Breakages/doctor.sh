@@ -5,11 +5,15 @@
 # The doctor remembers some harms, such as restarts and evictions, for two minutes.
 memory_seconds=150
 
+# Without a login, which would itself wait for a frozen D-Bus.
+as_user() { # machine, command
+  timeout --foreground 3m "$here/lab" root "$1" "cd /home/user; sudo --user user --set-home bash -c ${2@Q}" </dev/null
+}
+
 # Sets $doctor_exit, and $finding to the lines of the first harm.
 run_doctor() { # machine, file for the output
   doctor_exit=0
-  # Without a login, which would itself wait for a frozen D-Bus.
-  timeout --foreground 2m "$here/lab" root "$1" 'mk doctor' </dev/null >"$2" 2>&1 || doctor_exit=$?
+  as_user "$1" 'sudo mk doctor' >"$2" 2>&1 || doctor_exit=$?
   finding=$(awk 'found && !/^ / { exit } /^✗ / { found = 1 } found' "$2")
 }
 
@@ -43,6 +47,6 @@ type_fix() {
     (reboot_machine "$fix_machine" "$fix_command")
   else
     echo "$fix_machine\$ $fix_command"
-    timeout --foreground 3m "$here/lab" run "$fix_machine" "$fix_command" </dev/null
+    as_user "$fix_machine" "$fix_command"
   fi
 }
