@@ -1,4 +1,5 @@
 using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Observation.Checkups;
 using MiniKube.Machinery.Cluster.Observation.Trials;
 using MiniKube.Machinery.Cluster.Status;
@@ -65,6 +66,21 @@ public sealed partial class MachineViewsTests
         Assert.Empty(Examination.Of(facts).Roots());
         var harmed = facts with { PodStarts = [new("m2", "late")] };
         Assert.Equal("on m2: sudo kill -CONT 79", Assert.Single(Examination.Of(harmed).Roots()).Fix);
+    }
+
+    [Fact]
+    public void A_machine_must_reach_the_pods_of_the_others()
+    {
+        var pod = new Pod
+        {
+            Metadata = new() { Namespace = "kube-system", Labels = new Dictionary<string, string> { ["app"] = "mk-local-provisioner" } },
+            Spec = new() { NodeName = "m1" },
+            Status = new() { Phase = "Running", PodIP = "10.244.0.2", Conditions = [new() { Type = "Ready", Status = "True" }] },
+        };
+        var facts = Of(M1, M2, M3) with { Api = new ApiFacts { Pods = [pod], Nodes = [new() { Metadata = new() { Name = "m1" } }] } };
+        var knock = Assert.Single(TrialPlan.Of(facts, "m2"), trial => trial.Kind == TrialKind.Knock);
+
+        Advises(facts with { Trials = [new("m2", knock, Trial.NoResponse)] }, "✗ m2 cannot reach the pods of m1", "ip route", "mk up");
     }
 
     private static Facts WithCheckup(Facts facts, string machine, Checkup checkup) =>

@@ -22,7 +22,8 @@ internal static class TrialPlan
             service with { Pod = sender },
             service,
             .. node == facts.OwnName ? [] : Published(facts),
-            .. facts.Machines.Count > 0 ? HostPorts(facts, node) : ToOtherNodes(facts, node, sender),
+            .. facts.Machines.Count > 0 ? HostPorts(facts, node) : [],
+            .. ToOtherNodes(facts, node, sender),
             .. facts.Objects!.Pods.Where(pod => pod.Spec?.NodeName == node && HasPlainNetwork(pod, facts)).SelectMany(p => OfPod(p, facts)),
         ];
         return [.. trials.Distinct()];
@@ -41,12 +42,16 @@ internal static class TrialPlan
         from port in Backends.HostPorts(pod)
         select new Trial(TrialKind.FreePort, facts.Machines.First(m => m.Name == node).Machine.Address, port);
 
+    /// <summary>A machine knocks from its own network, as its API server and its node ports do, because probes test the path from its pods.
+    /// </summary>
     private static IEnumerable<Trial> ToOtherNodes(Facts facts, string node, string? sender) =>
         from other in facts.Objects!.Nodes
-        where sender is not null && other.Name != node
+        let isMachine = facts.Machines.Count > 0
+        where other.Name != node && (isMachine || sender is not null)
         let target = AddonPodOn(facts, other.Name)
         where target is not null && HasPlainNetwork(target, facts) && !facts.Objects.IsIsolated(target, "Ingress")
-        select Trial.OfPod(target.Status!.PodIP!, target.Uid!) with { Pod = sender };
+        let address = target.Status!.PodIP!
+        select isMachine ? Trial.OfPod(address, uid: null) : Trial.OfPod(address, target.Uid) with { Pod = sender };
 
     /// <summary>No network policy keeps a node from its own pods.</summary>
     private static IEnumerable<Trial> OfPod(Pod pod, Facts facts)

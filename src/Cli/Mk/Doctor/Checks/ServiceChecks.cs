@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation.Trials;
 
@@ -24,6 +25,13 @@ internal static class ServiceChecks
                $"Its own programs, and pods with hostNetwork, cannot reach Services in {facts.Spec.ServiceCidr}.",
                $"{facts.On(result.Node)}mk up, or add a default route")
            { Role = Role.Risk },
+        .. from result in facts.Trials!
+           where result is { Trial: { Kind: TrialKind.Knock, Pod: null, Target: null }, HasFailed: true }
+           let target = facts.Objects!.Pods.First(pod => pod.IsActive && pod.Status?.PodIP == result.Trial.Address).Spec!.NodeName!
+           select new Finding($"{result.Node} cannot reach the pods of {target}: {result.Failure}",
+               $"Node ports, webhooks and the metrics API fail through {result.Node} when their pod is on {target}.",
+               $"compare `ip route` on {result.Node} and {target} with their network settings, and look for firewall rules between them")
+           { Places = [result.Node, target], Paths = [new(result.Node, target)] },
     ];
 
     /// <summary>Every pod of a node asks. If only some of them get no answer, the fault is with those pods.</summary>

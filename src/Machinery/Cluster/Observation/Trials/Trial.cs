@@ -40,7 +40,7 @@ public sealed record Trial(TrialKind Kind, string Address, int Port, string? Pod
     public string? Target { get; init; }
 
     /// <summary>Knocks at the port of the discard protocol.</summary>
-    public static Trial OfPod(string address, string uid) => new(TrialKind.Knock, address, 9) { Target = uid };
+    public static Trial OfPod(string address, string? uid) => new(TrialKind.Knock, address, 9) { Target = uid };
 
     public static Trial OfDns(ClusterSpec spec) => new(TrialKind.Lookup, spec.ClusterDns, 53);
 
@@ -57,7 +57,7 @@ public sealed record Trial(TrialKind Kind, string Address, int Port, string? Pod
     internal bool IsWithin(ClusterSpec spec, IEnumerable<KnownMachine> machines)
     {
         if (((Trial[])[OfDns(spec), OfUpstream(spec), OfService(spec)]).Contains(this with { Pod = null })) return true;
-        if (this is { Pod: null, Target: { } pod } && this == OfPod(Address, pod))
+        if (this == OfPod(Address, Target))
             return IPAddress.TryParse(Address, out var podAddress) && IPNetwork.Parse(spec.PodCidr).Contains(podAddress);
         return this is { Pod: null, Kind: TrialKind.Connect or TrialKind.FreePort } && IPAddress.TryParse(Address, out var address)
             && (machines.Any(m => m.Address == Address) || Address == spec.Machine!.ApiAddress
