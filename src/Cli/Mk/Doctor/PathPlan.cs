@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Observation.Trials;
 using MiniKube.Machinery.Cluster.Planning;
@@ -27,8 +28,6 @@ internal sealed record TriedPath(PlannedPath Path, TrialResult Result);
 /// <summary>Derives the connections between the cluster's own processes from where those processes are. Pure.</summary>
 internal static class PathPlan
 {
-    private const int KubeletPort = 10250;
-
     private static readonly (PathKind Kind, ProcessKind From, ProcessKind To)[] Needs =
     [
         (PathKind.StorePeer, ProcessKind.Store, ProcessKind.Store),
@@ -71,7 +70,7 @@ internal static class PathPlan
             PathKind.StorePeer => ControlPlaneAddresses.StorePeerPort,
             PathKind.StoreClient => ControlPlaneAddresses.StoreClientPort,
             PathKind.ApiServer => ClusterNetwork.LoadBalancerPort,
-            PathKind.Kubelet => KubeletPort,
+            PathKind.Kubelet => MachinePorts.Kubelet,
             _ => MachineSpec.AgentPort,
         });
     }
