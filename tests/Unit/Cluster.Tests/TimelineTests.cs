@@ -24,6 +24,25 @@ public sealed class TimelineTests
             changes.Select(c => (c.Time, c.Text)));
     }
 
+    [Theory]
+    [InlineData(2, "running", false, true)]
+    [InlineData(2, "stopped", false, false)]
+    [InlineData(2, "running", true, false)]
+    [InlineData(900, "running", false, false)]
+    public void A_harm_may_be_older_if_it_is_found_early_and_without_a_cause(int found, string state, bool isDated, bool mayBeOlder)
+    {
+        var timeline = new Timeline();
+        var scheduler = Running("scheduler-1", ProcessKind.Scheduler);
+        var harm = new Problem("A path is broken", "", "", "") { Id = "path", Since = isDated ? Noon.AddHours(-1) : default };
+        timeline.Next(Noon, [scheduler]);
+
+        foreach (var time in (DateTimeOffset[])[Noon.AddSeconds(found), Noon.AddHours(1)])
+        {
+            var (problems, _) = timeline.Next(time, [scheduler with { State = state, StateSince = Noon.AddSeconds(found) }], [harm]);
+            Assert.Equal(mayBeOlder, problems.Single(problem => problem.Id == harm.Id).MayBeOlder);
+        }
+    }
+
     [Fact]
     public void Servers_that_cannot_reach_a_healthy_store_are_an_outage()
     {

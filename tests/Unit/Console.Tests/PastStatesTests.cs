@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MiniKube.Addons.Console.Watching;
 
 namespace MiniKube.Console.Tests;
@@ -37,25 +36,5 @@ public sealed class PastStatesTests
         Assert.Equal("[]", past.UpTo(time));
         foreach (var second in (int[])[0, 1, 900]) past.Add(Start.AddSeconds(second), $"{second}", StateMark.None);
         Assert.Equal(found, past.UpTo(time));
-    }
-
-    [Theory]
-    [InlineData(2, 2, "", true)]
-    [InlineData(2, 2, "fault", false)]
-    [InlineData(2, -900, "", false)]
-    [InlineData(900, 900, "", false)]
-    public void A_problem_may_be_older_if_it_is_found_early_and_without_a_cause(int found, int since, string change, bool mayBeOlder)
-    {
-        var run = new WatchRun();
-        run.MarkProblems(JsonNode.Parse($$"""{"time": "{{Start:o}}", "changes": [], "problems": []}""")!);
-        foreach (var kind in (string[])[change, ""])
-        {
-            var view = JsonNode.Parse($$"""
-                {"time": "{{Start.AddSeconds(found):o}}", "changes": [{"kind": "{{kind}}"}],
-                 "problems": [{"id": "a", "since": "{{Start.AddSeconds(since):o}}"}]}
-                """)!;
-            run.MarkProblems(view);
-            Assert.Equal(mayBeOlder, (bool?)view["problems"]![0]!["mayBeOlder"]);
-        }
     }
 }

@@ -19,7 +19,6 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
 
     /// <summary>The latest changes. Faults that still last are reported again whenever the observation starts anew.</summary>
     private readonly Queue<string> _reported = [];
-    private WatchRun _run = new();
 
     /// <summary>The commands that <c>mk</c> has for processes.</summary>
     public IReadOnlySet<string> Verbs { get; private set; } = FrozenSet<string>.Empty;
@@ -45,7 +44,6 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
     /// <summary>Returns when the program has ended, with the reason.</summary>
     private async Task<string> WatchAsync(CancellationToken cancellationToken)
     {
-        _run = new WatchRun();
         var start = new ProcessStartInfo(options.Mk, ["watch", "--output=json", "--summarize", $"--state={options.State}"]);
         try
         {
@@ -86,7 +84,6 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
             entries.Add(change.ToJsonString());
         }
 
-        _run.MarkProblems(view);
         pages.Append(entries);
         pages.ShowView(viewTime, view.ToJsonString());
     }

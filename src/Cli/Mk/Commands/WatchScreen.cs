@@ -22,7 +22,8 @@ internal sealed class WatchScreen(WatchedObjects? objects, string shell)
         if (view.Problems.Count == 0) text.Append("The cluster's components are working.\n");
         foreach (var problem in view.Problems)
         {
-            text.Append(CultureInfo.InvariantCulture, $"{TerminalText.Line(problem.Title)}, for {Age.Short(view.Time - problem.Since)}.\n");
+            var duration = (problem.MayBeOlder ? "at least " : "") + Age.Short(view.Time - problem.Since);
+            text.Append(CultureInfo.InvariantCulture, $"{TerminalText.Line(problem.Title)}, for {duration}.\n");
             text.Append(CultureInfo.InvariantCulture, $"  does not work:  {TerminalText.Line(problem.Fails)}\n");
             if (problem.Works.Length > 0) text.Append(CultureInfo.InvariantCulture, $"  still works:    {problem.Works}\n");
             if (problem.Repair.Length > 0)

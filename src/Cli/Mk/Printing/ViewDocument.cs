@@ -33,6 +33,7 @@ internal static class ViewDocument
             ["repairElsewhere"] = p.RepairElsewhere,
             ["outage"] = p.IsOutage,
             ["since"] = p.Since,
+            ["mayBeOlder"] = p.MayBeOlder,
             ["paths"] = Array(p.Paths, path => new JsonObject { ["from"] = path.From, ["to"] = path.To }),
         }),
         ["changes"] = Array(view.Changes, c => new JsonObject

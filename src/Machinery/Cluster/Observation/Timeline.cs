@@ -8,6 +8,9 @@ namespace MiniKube.Machinery.Cluster.Observation;
 /// broken is known.</summary>
 internal sealed class Timeline
 {
+    /// <summary>The problems of nodes and pods are found only after those have been listed, or after several tries.</summary>
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
+
     /// <summary>While writes are refused, there is one entry for each process in this time.</summary>
     private static readonly TimeSpan RefusalInterval = TimeSpan.FromSeconds(10);
 
@@ -15,11 +18,8 @@ internal sealed class Timeline
     private readonly HashSet<string> _terms = [];
     private readonly Dictionary<ProcessKind, int?> _leaders = [];
     private readonly Dictionary<string, (DateTimeOffset Time, double Count)> _refusals = [];
-
-    /// <summary>The IDs of the problems that the first state has shown without their beginning.</summary>
-    private readonly HashSet<string> _mayBeOlder = [];
     private Dictionary<string, Problem> _problems = [];
-    private bool _hasBegun;
+    private DateTimeOffset? _began;
 
     /// <summary>Whether many simulated nodes share their problem and their entries.</summary>
     public bool Summarizes { get; init; }
@@ -30,33 +30,35 @@ internal sealed class Timeline
         var isSummary = Summarizes && NodeSummary.IsNeeded(processes);
         var together = processes.ToLookup(p => isSummary && NodeSummary.IsNode(p));
         List<Change> changes = [.. ChangesOf(together[false]), .. NodeSummary.Combine(ChangesOf(together[true]))];
+        var isFirst = _began is null;
+        var isStillFinding = isFirst || (time - _began < WarmUp && !changes.Exists(c => c.Kind is ChangeKind.Fault or ChangeKind.End));
         var problems = (isSummary ? Problems.Summarize(processes) : Problems.Find(processes))
-            .Select(p => IsCauseNew(p, processes) ? p : p with { Since = default })
-            .Concat(ofNodes ?? []).OrderByDescending(p => p.IsOutage)
-            .Select(p => p with { Since = Known(p)?.Since ?? FirstSeen(p) }).ToList();
+            .Select(p => Dated(isFirst || IsCauseNew(p, processes) ? p : p with { Since = default }, mayBeOlder: isFirst))
+            .Concat((ofNodes ?? []).Select(p => Dated(p, mayBeOlder: isStillFinding)))
+            .OrderByDescending(p => p.IsOutage).ToList();
         changes.AddRange(Outages(time, problems));
         _problems = problems.ToDictionary(p => p.Id);
         foreach (var process in processes) _last[process.Process.Name] = process;
-        if (!_hasBegun) changes = [.. changes.Where(c => c.Kind == ChangeKind.Fault).OrderBy(c => c.Time)];
-        _hasBegun = true;
+        if (isFirst) changes = [.. changes.Where(c => c.Kind == ChangeKind.Fault).OrderBy(c => c.Time)];
+        _began ??= time;
         return (problems, changes);
 
         IEnumerable<Change> ChangesOf(IEnumerable<ProcessStatus> some) => some.SelectMany(p => OfProcess(time, p));
 
-        DateTimeOffset FirstSeen(Problem problem)
+        Problem Dated(Problem problem, bool mayBeOlder)
         {
+            if (Known(problem) is { } known) return problem with { Since = known.Since, MayBeOlder = known.MayBeOlder };
+
             // The clock of another machine may be ahead.
             var isKnown = problem.Since != default && problem.Since <= time;
-            if (isKnown || _hasBegun) _mayBeOlder.Remove(problem.Id);
-            else _mayBeOlder.Add(problem.Id);
-            return isKnown ? problem.Since : time;
+            return isKnown ? problem : problem with { Since = time, MayBeOlder = mayBeOlder };
         }
     }
 
     /// <summary>Whether no earlier state has shown the cause. Simulated nodes are listed only after the first state, however long they
     /// have been dead. A cause that was seen without the problem does not say when the problem began.</summary>
-    private bool IsCauseNew(Problem problem, IReadOnlyList<ProcessStatus> processes) => !_hasBegun
-        || processes.Any(p => p.StateSince == problem.Since && _last.GetValueOrDefault(p.Process.Name)?.StateSince != problem.Since);
+    private bool IsCauseNew(Problem problem, IReadOnlyList<ProcessStatus> processes) =>
+        processes.Any(p => p.StateSince == problem.Since && _last.GetValueOrDefault(p.Process.Name)?.StateSince != problem.Since);
 
     /// <summary>The same problem as it was last seen. One that gets worse is another one.</summary>
     private Problem? Known(Problem problem) =>
@@ -140,7 +142,7 @@ internal sealed class Timeline
         var lasting = problems.Where(p => p.IsOutage).Select(p => p.Id).ToHashSet(StringComparer.Ordinal);
         foreach (var over in _problems.Values.Where(p => p.IsOutage && !lasting.Contains(p.Id)))
         {
-            var duration = $"{(_mayBeOlder.Contains(over.Id) ? "at least " : "")}{(time - over.Since).TotalSeconds:0} s";
+            var duration = $"{(over.MayBeOlder ? "at least " : "")}{(time - over.Since).TotalSeconds:0} s";
             yield return new Change(time, ChangeKind.Recovery, "", $"Over after {duration}: {over.Title}");
         }
     }

@@ -40,6 +40,9 @@ public sealed record Problem(string Title, string Fails, string Works, string Re
     /// <summary>When it was caused, if that is known; otherwise when it was first seen.</summary>
     public DateTimeOffset Since { get; init; }
 
+    /// <summary>Whether it was found when the watching began, so that it may have begun before <see cref="Since"/>.</summary>
+    public bool MayBeOlder { get; init; }
+
     /// <summary>The connections that were tried, and have failed.</summary>
     public IReadOnlyList<BrokenPath> Paths { get; init; } = [];
 }

@@ -52,7 +52,7 @@ public static class PodInspection
         // A file that has been replaced on the machine still works in the container. A deleted folder takes no more files.
         var lostVolumes =
             from process in firsts
-            from path in DeletedMounts(PodProcesses.ReadFile(process.Pid, "mountinfo") ?? "")
+            from path in DeletedMounts(ProcFolder.ReadFile(process.Pid, "mountinfo") ?? "")
             where Directory.Exists($"/proc/{process.Pid}/root{path}")
             select new PodFault(pod, PodFaultKind.LostVolume, process.Pid, path);
         foreach (var lost in lostVolumes.DistinctBy(fault => fault.Path)) yield return lost;

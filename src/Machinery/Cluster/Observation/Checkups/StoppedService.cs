@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using MiniKube.Machinery.Cluster.Observation.Trials;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Observation.Checkups;
@@ -10,9 +9,9 @@ public sealed record StoppedService(string Unit, int Pid)
     /// <summary>Leaves out the cluster's own services, whose processes have a status of their own.</summary>
     internal static List<StoppedService> FindAll() =>
     [
-        .. from pid in PodProcesses.AllPids()
+        .. from pid in ProcFolder.AllPids()
            where ProcessStat.Read(pid) is { State: 'T', HasTerminal: false }
-           let unit = ServiceCgroup.UnitIn(PodProcesses.ReadFile(pid, "cgroup") ?? "")
+           let unit = ServiceCgroup.UnitIn(ProcFolder.ReadFile(pid, "cgroup") ?? "")
            where unit is not null && !unit.StartsWith("mk-", StringComparison.Ordinal)
            select new StoppedService(unit, pid),
     ];
