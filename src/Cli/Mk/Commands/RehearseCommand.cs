@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Commands.Simulated;
 using MiniKube.Cli.Mk.Exploring;
@@ -29,11 +30,17 @@ internal sealed class RehearseCommand(TimeProvider time)
         new("--max-unavailable") { Description = "drain this many nodes at once, such as 2 or 25% (default 1)", HelpName = "NUMBER" };
     private readonly Option<bool?> _autoscaler =
         new("--autoscaler") { Description = "assume that an autoscaler adds nodes, or with =false that none does (default: detect)" };
+    private readonly Option<string[]> _needs = new("--need")
+    {
+        Description = "how many ready pods a workload needs, such as shop/cache=1; can be repeated",
+        HelpName = "WORKLOAD=PODS",
+    };
     private readonly Option<string[]> _namespaces =
         new("--namespace", "-n") { Description = "report only the workloads of this namespace", HelpName = "NAME" };
     private readonly Option<string?> _failOn = new("--fail-on")
     {
-        Description = "exit with 1 from this harm on: AtRisk, NotJudged, Outage, Degraded, BlocksDrain, Down or never (default Outage)",
+        Description = "exit with 1 from this harm on: AtRisk, NotJudged, Outage, WaitsForOperator, Degraded, BlocksDrain, Down, LosesData "
+            + "or never (default Outage)",
         HelpName = "HARM",
     };
     private readonly Option<string?> _accept =
@@ -59,8 +66,8 @@ internal sealed class RehearseCommand(TimeProvider time)
         };
         Option[] options =
         [
-            own._dumps, own._losses, own._drain, own._surge, own._maxUnavailable, own._autoscaler, own._changes, own._namespaces,
-            own._failOn, own._accept, own._save, own._keep, own._output, own._kubeconfig, own._context,
+            own._dumps, own._losses, own._drain, own._surge, own._maxUnavailable, own._autoscaler, own._needs, own._changes,
+            own._namespaces, own._failOn, own._accept, own._save, own._keep, own._output, own._kubeconfig, own._context,
         ];
         foreach (var option in options) command.Options.Add(option);
         command.SetAction(own.RunAsync);
@@ -74,6 +81,7 @@ internal sealed class RehearseCommand(TimeProvider time)
         files.Check();
         var gate = RehearsalGate.Of(result.GetValue(_failOn), result.GetValue(_accept));
         var style = new UpgradeStyle(result.GetValue(_surge), result.GetValue(_maxUnavailable));
+        var needs = Array.ConvertAll(result.GetValue(_needs) ?? [], ParseNeed);
         using var kept = result.GetValue(_keep) ? new KeptCopy(result.Kinds, files.Cluster, time) : null;
         List<string> notes = [];
         var changes = result.GetValue(_changes) is [_, ..] manifests ? CopyReader.ReadChanges(manifests, notes) : [];
@@ -88,6 +96,7 @@ internal sealed class RehearseCommand(TimeProvider time)
         {
             HasAutoscaler = result.GetValue(_autoscaler),
             Release = copy.Release,
+            Needs = needs,
         };
         var (run, failure) = await TryAsync(request, copy, changes, cancellationToken);
         var start = run.Start!;
@@ -102,7 +111,7 @@ internal sealed class RehearseCommand(TimeProvider time)
             UntriedFaults = run.Untried,
             UnusedEntries = failure is null ? gate.Unused(outcomes) : [],
             HasOneNode = copy.Nodes.Count == 1 && !canGrow,
-            LacksBudgets = copy.Unread.Contains("PodDisruptionBudget"),
+            Limits = CopyLimits.Of(copy) with { HasChosenLosses = result.GetValue(_losses) is [_, ..] },
         }.NarrowedTo(namespaces);
         await Console.Out.WriteLineAsync($"\n{new RehearsalText(report).Text()}", CancellationToken.None);
         await Console.Out.WriteLineAsync($"Reports: {RehearsalText.Listed(files.Write(report, result.GetValue(_accept)))}",
@@ -111,6 +120,11 @@ internal sealed class RehearseCommand(TimeProvider time)
         if (kept is not null) await kept.StartAsync(copy.Release, cancellationToken);
         return report.Fails ? 1 : 0;
     }
+
+    private static StatedNeed ParseNeed(string text) =>
+        text.Split('=') is [[_, ..] workload, var count] && int.TryParse(count, CultureInfo.InvariantCulture, out var pods) && pods > 0
+            ? new StatedNeed(workload, pods)
+            : throw new CommandException($"--need: \"{text}\" must be a workload and at least one pod, such as shop/cache=1");
 
     /// <summary>A misspelled namespace would make any rehearsal pass.</summary>
     private List<string> Namespaces(ParseResult result, ClusterCopy copy, List<JsonObject> changes)

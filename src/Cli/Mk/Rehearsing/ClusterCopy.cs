@@ -49,6 +49,7 @@ internal sealed class ClusterCopy(string source)
         Row("resource.k8s.io/v1", "ResourceClaim", Devices),
         Row("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", Webhooks),
         Row("admissionregistration.k8s.io/v1", "MutatingWebhookConfiguration", Webhooks),
+        Row("autoscaling/v2", "HorizontalPodAutoscaler", "the verdicts assume that no workload is scaled down"),
         Row("apps/v1", "Deployment", "their ReplicaSets are judged instead"),
         Row("apps/v1", "ReplicaSet", Workloads),
         Row("apps/v1", "StatefulSet", Workloads),

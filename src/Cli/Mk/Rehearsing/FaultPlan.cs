@@ -54,7 +54,7 @@ internal static class FaultPlan
         [
             .. losses.Distinct(StringComparer.Ordinal).Select(loss => Named(loss, copy)),
             .. isAll ? sample.Select(node => Loss(node.Name, [node])) : [],
-            .. isAll && zones.Count() > 1 ? zones.Select(zone => Loss($"zone {zone.Key}", zone)) : [],
+            .. isAll && zones.Count() > 1 ? zones.Select(zone => Loss($"zone {zone.Key}", zone) with { LostZones = [zone.Key] }) : [],
             .. Drains(sample, style),
         ];
     }
@@ -90,7 +90,12 @@ internal static class FaultPlan
                 + (copy.Nodes.Count > 10 ? ", …" : ""));
         }
 
-        return nodes.Exists(node => node.IsReady) ? Loss(loss, nodes) : throw new CommandException($"--lose: {loss} is NotReady already");
+        if (!nodes.Exists(node => node.IsReady)) throw new CommandException($"--lose: {loss} is NotReady already");
+
+        // The last node of a zone can be replaced there, unless it is the zone itself that fails.
+        var namesZones = loss.Contains("/zone", StringComparison.Ordinal) || loss.Contains("/region", StringComparison.Ordinal);
+        var emptied = nodes.Select(ZoneOf).Except(copy.Nodes.Except(nodes).Select(ZoneOf), StringComparer.Ordinal);
+        return Loss(loss, nodes) with { LostZones = namesZones ? [.. emptied] : null };
     }
 
     private static List<Node> Selected(string text, ClusterCopy copy)

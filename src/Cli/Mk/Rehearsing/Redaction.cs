@@ -40,6 +40,7 @@ internal static class Redaction
         }
 
         if (node is not JsonObject members) return;
+        if ($"{members["kind"]}" == "HorizontalPodAutoscaler") KeepOnlyRange(members);
         foreach (var (name, value) in members.ToList())
         {
             if (Dropped.Contains(name)) members.Remove(name);
@@ -50,6 +51,14 @@ internal static class Redaction
             else if (name == "dnsPolicy" && $"{value}" == "None") members[name] = "Default"; // None is not valid without a dnsConfig.
             if (!Maps.Contains(name)) Apply(members[name]);
         }
+    }
+
+    /// <summary>The target and the range are the same in all versions of the kind.</summary>
+    private static void KeepOnlyRange(JsonObject autoscaler)
+    {
+        autoscaler.Remove("status");
+        foreach (var name in (string[])["metrics", "behavior", "targetCPUUtilizationPercentage"])
+            (autoscaler["spec"] as JsonObject)?.Remove(name);
     }
 
     /// <summary>The user, the path and the query of a webhook's URL can hold a token.</summary>

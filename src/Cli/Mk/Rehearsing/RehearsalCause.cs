@@ -24,6 +24,7 @@ internal sealed record RehearsalCause(string Title, CauseCategory Category, stri
         return
         [
             .. causes.OrderBy(cause => cause.Category)
+                .ThenBy(cause => cause.Consequences[0].Harm == Harm.WaitsForOperator)
                 .ThenByDescending(cause => cause.Category == CauseCategory.StopsUpgrade ? default : cause.Consequences[0].Harm),
         ];
     }

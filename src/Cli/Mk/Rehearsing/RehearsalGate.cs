@@ -11,7 +11,7 @@ internal sealed record RehearsalGate(Harm? FailOn, IReadOnlyList<AcceptedFinding
 
     private const string WorkloadMember = "workload", WeaknessMember = "weakness", HarmMember = "harm", Never = "never";
 
-    private static readonly Harm[] Harms = [Harm.AtRisk, Harm.NotJudged, Harm.Outage, Harm.Degraded, Harm.BlocksDrain, Harm.Down];
+    private static readonly Harm[] Harms = [.. Enum.GetValues<Harm>().Where(harm => harm != Harm.Unharmed)];
 
     public static RehearsalGate Default { get; } = new(Harm.Outage, []);
 

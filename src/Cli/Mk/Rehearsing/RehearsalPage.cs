@@ -39,6 +39,7 @@ internal sealed class RehearsalPage(RehearsalReport report)
 
     private static string HeadingOf(CauseCategory category) => category switch
     {
+        CauseCategory.LosesData => "What loses its data",
         CauseCategory.StopsUpgrade => "What stops an upgrade",
         CauseCategory.AffectsCluster => "What takes the cluster with it",
         CauseCategory.BuiltToSurvive => "What was built to survive, and does not",
@@ -49,9 +50,11 @@ internal sealed class RehearsalPage(RehearsalReport report)
 
     private static string NameOf(Harm harm) => harm switch
     {
+        Harm.LosesData => "data lost",
         Harm.Down => "down",
         Harm.BlocksDrain => "blocked",
         Harm.Degraded => "degraded",
+        Harm.WaitsForOperator => "waits",
         Harm.Outage => "outage",
         Harm.NotJudged => "not judged",
         Harm.AtRisk => "at risk",
@@ -97,9 +100,10 @@ internal sealed class RehearsalPage(RehearsalReport report)
 
     private string Tile(FaultOutcome outcome)
     {
-        // A block is what matters most in a drain.
+        // Only lost data matters more in a drain than a block.
         var harmed = outcome.Verdicts.Where(verdict => verdict.Harm != Harm.Unharmed)
-            .OrderByDescending(verdict => verdict.Harm == Harm.BlocksDrain).ThenByDescending(verdict => verdict.Harm).ToList();
+            .OrderByDescending(verdict => verdict.Harm is Harm.LosesData or Harm.BlocksDrain)
+            .ThenByDescending(verdict => verdict.Harm).ToList();
         var worst = harmed.Count == 0 ? Harm.Unharmed : harmed[0].Harm;
         var count = worst is Harm.Unharmed or Harm.BlocksDrain ? "" : $": {harmed.Count(verdict => verdict.Harm == worst)}";
         var items = harmed.Count == 0 ? "<li>No workload falls below its need.</li>" : string.Concat(harmed.Select(Item));

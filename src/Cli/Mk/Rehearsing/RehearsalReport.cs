@@ -66,9 +66,8 @@ internal sealed class RehearsalReport(string source, IReadOnlyList<string> workl
     [JsonIgnore]
     public bool HasOneNode { get; init; }
 
-    /// <summary>Whether the cluster may have budgets that the copy lacks.</summary>
     [JsonIgnore]
-    public bool LacksBudgets { get; init; }
+    public CopyLimits Limits { get; init; } = new();
 
     /// <summary>What the answers are about. Another namespace counts if it stops the upgrade, or if all depend on it.</summary>
     [JsonIgnore]
@@ -95,7 +94,9 @@ internal sealed class RehearsalReport(string source, IReadOnlyList<string> workl
             if (UntriedFaults.Count > 0)
                 return $"Not finished: {Report.Count(Findings.Count, "finding")}, and {Report.Count(UntriedFaults.Count, "fault")} untried";
 
-            if (Findings.Count == 0) return "No findings";
+            if (Findings.Count == 0)
+                return DownAlready.Count == 0 ? "No findings" : $"No findings, but {Report.Count(DownAlready.Count, "workload")} down already";
+
             var accepted = Findings.Count(finding => finding.IsAccepted);
             var all = Report.Count(Findings.Count, "finding");
             if (accepted == Findings.Count) return $"{all}, all accepted";
@@ -134,8 +135,9 @@ internal sealed class RehearsalReport(string source, IReadOnlyList<string> workl
         return new RehearsalReport(Source, [.. Workloads.Where(IsShown)], With(verdict => IsShown(verdict.Workload)), Notes)
         {
             Namespaces = namespaces,
-            AnsweredOutcomes = With(verdict => IsShown(verdict.Workload) || verdict.Category <= CauseCategory.AffectsCluster),
-            LacksBudgets = LacksBudgets,
+            AnsweredOutcomes = With(verdict =>
+                IsShown(verdict.Workload) || verdict.Category is CauseCategory.StopsUpgrade or CauseCategory.AffectsCluster),
+            Limits = Limits,
             Unready = [.. Unready.Where(unready => IsShown(unready.Workload))],
             UnusedEntries = UnusedEntries,
             UntriedFaults = UntriedFaults,

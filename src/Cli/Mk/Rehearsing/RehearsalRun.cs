@@ -63,7 +63,7 @@ internal sealed class RehearsalRun(RehearsalRequest request, Func<RehearsalReque
 
             _outcomes.RemoveAll(earlier => string.Equals(earlier.Fault, outcome.Fault, StringComparison.Ordinal));
             _outcomes.Add(outcome);
-            var harmed = outcome.Verdicts.Count(verdict => verdict.Harm > Harm.NotJudged);
+            var harmed = outcome.Verdicts.Where(verdict => verdict.Harm > Harm.NotJudged).DistinctBy(verdict => verdict.Workload).Count();
             var done = _outcomes.Count(tried => tried.Fault is not FaultOutcome.OfChange);
             progress.Step(done, total, $"  [{done}/{total}] {outcome.Fault}: {Report.Count(harmed, "workload")} harmed",
                 isWorthKeeping: false);

@@ -15,18 +15,25 @@ public enum Harm
     /// <summary>For a while, no pod is ready, or fewer than the workload needs.</summary>
     Outage,
 
+    /// <summary>An operator's budget holds the drain, and the operator can end that by moving the pod.</summary>
+    WaitsForOperator,
+
     /// <summary>Some pods are ready, but fewer than the workload needs, until somebody acts or the drained node is back.</summary>
     Degraded,
     BlocksDrain,
 
     /// <summary>No pod is ready until somebody acts.</summary>
     Down,
+
+    /// <summary>A volume is removed with its node.</summary>
+    LosesData,
 }
 
 /// <summary>The parts of a report, in their order.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<CauseCategory>))]
 public enum CauseCategory
 {
+    LosesData,
     StopsUpgrade,
 
     /// <summary>The control plane, a webhook or DNS.</summary>
@@ -44,6 +51,9 @@ public sealed record RehearsalFault(string Name, IReadOnlyList<string> Nodes, bo
 {
     /// <summary>Whether new nodes are added before the drain, and the drained nodes are removed.</summary>
     public bool ReplacesNodes { get; init; }
+
+    /// <summary>The zones that are gone with these nodes, so that no new node can start there.</summary>
+    public IReadOnlyList<string>? LostZones { get; init; }
 }
 
 /// <summary>The first line that <c>mk rehearse</c> sends to its host. One line follows for each object, and then one for each change.
@@ -61,7 +71,13 @@ public sealed record RehearsalRequest(
 
     /// <summary>Whether an autoscaler may add nodes. If null, the copy decides.</summary>
     public bool? HasAutoscaler { get; init; }
+
+    public IReadOnlyList<StatedNeed>? Needs { get; init; }
 }
+
+/// <summary>How many ready pods the owner says that a workload needs.</summary>
+/// <param name="Workload">As in a verdict, or without the kind. A <c>*</c> stands for any text.</param>
+public sealed record StatedNeed(string Workload, int Pods);
 
 /// <param name="Workload">Such as <c>Deployment shop/web</c>.</param>
 /// <param name="Before">The number of ready pods without the fault.</param>
@@ -69,6 +85,9 @@ public sealed record RehearsalRequest(
 /// <param name="Summary">Such as <c>down for about 6 minutes</c>.</param>
 public sealed record WorkloadVerdict(string Workload, Harm Harm, int Before, int After, string Summary)
 {
+    /// <summary>The weaknesses that may show in the real upgrade, although the copy passes it.</summary>
+    public const string ScaledDown = "scaled down", UntriedRevision = "untried revision";
+
     /// <summary>A short name that is the same for all faults that show the same weakness.</summary>
     public string? Weakness { get; init; }
 
@@ -92,7 +111,7 @@ public sealed record WorkloadVerdict(string Workload, Harm Harm, int Before, int
     public bool MayDiffer { get; init; }
 }
 
-/// <param name="Verdicts">Only for the workloads whose pods the fault has touched.</param>
+/// <param name="Verdicts">Only for the workloads whose pods the fault has touched. A drain can have several for one workload.</param>
 public sealed record FaultOutcome(string Fault, IReadOnlyList<WorkloadVerdict> Verdicts)
 {
     /// <summary>Stands for the changes of <c>--apply</c>, which can do harm by themselves.</summary>

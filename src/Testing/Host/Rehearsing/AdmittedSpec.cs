@@ -53,7 +53,7 @@ internal sealed class AdmittedSpec(PodSpec template, PodSpec running)
         };
     }
 
-    private static PodTemplateSpec? TemplateOf(IKubeObject? owner) => owner switch
+    public static PodTemplateSpec? TemplateOf(IKubeObject? owner) => owner switch
     {
         ReplicaSet set => set.Spec?.Template,
         StatefulSet set => set.Spec?.Template,

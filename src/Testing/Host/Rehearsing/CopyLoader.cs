@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Registry;
 using MiniKube.ControlPlane.ControllerManager.Controllers.DaemonSets;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
+using MiniKube.ControlPlane.ControllerManager.Controllers.StatefulSets;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Records;
@@ -27,6 +28,9 @@ namespace MiniKube.Testing.Host.Rehearsing;
 /// admission, which has seen them already. Pure, apart from new UIDs.</summary>
 internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
 {
+    /// <summary>What a support bundle has in place of addresses and secrets. It is not valid in any name or label.</summary>
+    private const string Mask = "***HIDDEN***";
+
     private static readonly IPNetwork SpareAddresses = IPNetwork.Parse("198.18.0.0/15");
 
     private readonly Dictionary<string, byte[]> _stored = new(StringComparer.Ordinal);
@@ -40,8 +44,8 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
     private readonly List<Pod> _pods = [];
     private readonly HashSet<string> _uids = new(StringComparer.Ordinal);
 
-    /// <summary>By the UID of a StatefulSet, the revision that its newest pods have in the real cluster.</summary>
-    private readonly Dictionary<string, string?> _updateRevisions = new(StringComparer.Ordinal);
+    /// <summary>By their UIDs, as they are in the real cluster.</summary>
+    private readonly Dictionary<string, StatefulSet> _statefulSets = new(StringComparer.Ordinal);
     private bool _hasPriorityClasses;
     private uint _addresses;
 
@@ -49,7 +53,8 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
     /// <returns>The values by their keys.</returns>
     public Dictionary<string, byte[]> Load(IEnumerable<string> documents)
     {
-        foreach (var document in documents) Add(JsonNode.Parse(document)!.AsObject(), replaces: true);
+        foreach (var document in documents)
+            Add(JsonNode.Parse(document.Replace(Mask, "hidden", StringComparison.Ordinal))!.AsObject(), replaces: true);
         foreach (var budget in _budgets.ToList()) FixScale(budget);
 
         // A dump often lacks these two kinds, and the pods say enough about them.
@@ -137,8 +142,7 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
         _ => null,
     };
 
-    private KubeNode Adapt(KubeNode node) =>
-        _nodes[node.Name] = ObjectAdapter.Node(node, node.InternalIPs.FirstOrDefault() ?? NewAddress());
+    private KubeNode Adapt(KubeNode node) => _nodes[node.Name] = ObjectAdapter.Node(node, NewAddress());
 
     /// <summary>Its condition shows when the controller has seen it. After a failure, the controller sets no observed generation.</summary>
     private PodDisruptionBudget Adapt(PodDisruptionBudget budget)
@@ -158,6 +162,8 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
 
         var status = budget.Status is { ExpectedPods: > 0 } real ? real : DisruptionPlan.Status(budget, pods, pods.Count, now);
         var counted = budget with { Spec = budget.Spec! with { MinAvailable = status.DesiredHealthy, MaxUnavailable = null } };
+        if (budget.Spec.MinAvailable is null)
+            counted = counted with { Metadata = ObjectAdapter.Marked(budget.Metadata!, ObjectAdapter.Counted) };
         Add(ApiJson.ToDocument(counted), replaces: true);
     }
 
@@ -165,7 +171,7 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
     private PodTemplateSpec Revise(IKubeObject owner, PodTemplateSpec? copied)
     {
         var template = ObjectAdapter.Template(copied);
-        _updateRevisions[owner.Uid] = (owner as StatefulSet)?.Status?.UpdateRevision;
+        if (owner is StatefulSet set) _statefulSets[set.Uid] = set;
         _revisions[owner.Uid] = RevisionPlan.FirstPodLabel(owner, template);
         return template;
     }
@@ -177,10 +183,11 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
         if (copied.Spec!.PriorityClassName is { Length: > 0 } priority) _priorities[priority] = copied.Spec;
         var pod = ObjectAdapter.Pod(copied);
         _pods.Add(pod);
-        if (IsOutdated(pod))
+        if (_statefulSets.TryGetValue(pod.ControllerRef?.Uid ?? "", out var set) && IsOutdated(pod, set))
         {
-            var annotations = ObjectAdapter.With(pod.Annotations, ObjectAdapter.Outdated, "true");
-            pod = pod with { Metadata = pod.Metadata! with { Annotations = annotations } };
+            pod = pod with { Metadata = ObjectAdapter.Marked(pod.Metadata!, ObjectAdapter.Outdated) };
+            if (StatefulSetPlan.IsReplacedByUpdate(set, pod))
+                pod = pod with { Metadata = ObjectAdapter.Marked(pod.Metadata, ObjectAdapter.ReplacedByUpdate) };
         }
 
         if (_revisions.TryGetValue(pod.ControllerRef?.Uid ?? "", out var hash))
@@ -188,12 +195,11 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
         var status = (pod.Status ?? new()) with { Conditions = null, NominatedNodeName = null, Phase = PodPhase.Pending };
         if (pod.Spec!.NodeName is not { Length: > 0 } node) return pod with { Status = status };
         if (!_nodes[node].IsReady) return pod;
-        return RunningPods.Started(pod with { Status = status with { PodIP = status.PodIP ?? NewAddress() } },
-            _nodes[node].InternalIPs.First(), now);
+        return RunningPods.Started(pod with { Status = status with { PodIP = NewAddress() } }, _nodes[node].InternalIPs.First(), now);
     }
 
-    private bool IsOutdated(Pod pod) => _updateRevisions.GetValueOrDefault(pod.ControllerRef?.Uid ?? "") is { } newest
-        && pod.Labels.GetValueOrDefault(DaemonPods.HashLabel, newest) != newest;
+    private static bool IsOutdated(Pod pod, StatefulSet set) =>
+        set.Status?.UpdateRevision is { Length: > 0 } newest && pod.Labels.GetValueOrDefault(DaemonPods.HashLabel, newest) != newest;
 
     private string NewAddress() => NodeAddresses.At(SpareAddresses, ++_addresses).ToString();
 }

@@ -80,6 +80,9 @@ internal sealed class CopySnapshot
     /// <summary>Whether the pod has an owner that the copy lacks, such as an operator.</summary>
     public bool LacksController(Pod pod) => OwnerReferenceOf(pod) is not null && !IsPerNode(pod) && OwnerOf(pod) is null;
 
+    /// <summary>The node that the template of the pod names, or null.</summary>
+    public string? FixedNodeOf(Pod pod) => AdmittedSpec.TemplateOf(OwnerOf(pod))?.Spec?.NodeName is { Length: > 0 } node ? node : null;
+
     public bool LacksVolume(Pod pod) => PodClaim.Of(pod).Any(used => Claims.GetValueOrDefault($"{pod.Namespace}/{used.Name}")
         is { Claim: null } or { Claim.Spec.VolumeName.Length: > 0, Volume: null });
 

@@ -12,12 +12,15 @@ using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 namespace MiniKube.Testing.Host.Rehearsing;
 
 /// <summary>Runs the drains of one upgrade, each as <c>kubectl drain --ignore-daemonsets</c> does. Each starts from the one before.
-/// </summary>
+/// A drain that is blocked is recorded, and then forced.</summary>
 internal sealed class DrainRunner(CopyCluster cluster, CopyFacts facts, IEnumerable<RehearsalFault> drains)
 {
     private readonly HashSet<string> _nodesToDrain = [.. drains.SelectMany(drain => drain.Nodes)];
     private readonly StartingPods _starting = new(facts);
     private readonly NodeReplacement _replacement = new(cluster);
+
+    /// <summary>The UIDs of the pods that replace forced ones. They block where the dump has no such pod, so that is not recorded.</summary>
+    private readonly HashSet<string> _displaced = new(StringComparer.Ordinal);
     private CopySnapshot _before = facts.Original;
 
     public async Task<FaultRun> RunAsync(RehearsalFault fault, CancellationToken cancellationToken)
@@ -39,12 +42,10 @@ internal sealed class DrainRunner(CopyCluster cluster, CopyFacts facts, IEnumera
         cluster.Admission.Webhooks.HasStarted = _starting.HasStarted;
         var run = await EvictAsync(new FaultRun(fault, before, cordoned, cordoned) { Starting = starting }, leaving, cancellationToken);
 
-        // 3. A node that is empty is replaced. Any other is uncordoned.
-        var remaining = run.During.Pods.Where(pod => run.Blocked.ContainsKey(pod.Uid)).Concat(run.NewPods.Where(pod => pod.IsActive));
-        var occupied = remaining.Select(CopySnapshot.NodeOf).ToHashSet(StringComparer.Ordinal);
+        // 3. The nodes are removed, or uncordoned.
         foreach (var node in nodes)
         {
-            if (fault.ReplacesNodes && !occupied.Contains(node.Name)) await _replacement.RemoveAsync(node.Name, cancellationToken);
+            if (fault.ReplacesNodes) await _replacement.RemoveAsync(node.Name, cancellationToken);
             else await CordonAsync(node.Name, node.Spec?.Unschedulable == true, cancellationToken);
         }
 
@@ -53,12 +54,7 @@ internal sealed class DrainRunner(CopyCluster cluster, CopyFacts facts, IEnumera
         if (IsShort(before, after)) after = await cluster.SettleAsync(int.MaxValue, cancellationToken);
         if (IsShort(before, after)) after = await cluster.SettleAsync(int.MaxValue, cancellationToken, CopyCluster.AwaitingRetry);
         _before = after;
-        return new FaultRun(fault, before, run.During, after)
-        {
-            Blocked = run.Blocked,
-            Starting = starting,
-            EvictedEarly = run.EvictedEarly,
-        };
+        return run with { After = after };
     }
 
     private static bool IsProtected(Pod pod, CopySnapshot snapshot) => Karpenter.Protects(pod, snapshot.Nodes[CopySnapshot.NodeOf(pod)]);
@@ -67,7 +63,8 @@ internal sealed class DrainRunner(CopyCluster cluster, CopyFacts facts, IEnumera
         .Where(pods => !CopySnapshot.IsPerNode(pods.First()))
         .Any(pods => now.Workloads[pods.Key].Count(now.Serves) < pods.Count(before.Serves));
 
-    /// <summary>Evicts in rounds, until the nodes are empty or two rounds in a row have evicted nothing.</summary>
+    /// <summary>Evicts in rounds, until the nodes are empty or two rounds in a row have evicted nothing. Then it forces the rest.
+    /// </summary>
     private async Task<FaultRun> EvictAsync(FaultRun run, List<Pod> leaving, CancellationToken cancellationToken)
     {
         var blocked = new Dictionary<string, string?>(StringComparer.Ordinal);
@@ -86,12 +83,35 @@ internal sealed class DrainRunner(CopyCluster cluster, CopyFacts facts, IEnumera
             var hasEvicted = leaving.RemoveAll(pod => !blocked.ContainsKey(pod.Uid)) > 0;
             if (isLastRound && !hasEvicted) break;
             isLastRound = !hasEvicted;
-            during = await cluster.SettleAsync(isLastRound ? int.MaxValue : run.Before.Serving, cancellationToken);
-            if (await StartWebhooksAsync(during, evictedEarly, cancellationToken))
-                during = await cluster.SettleAsync(int.MaxValue, cancellationToken);
+            during = await SettleAsync(isLastRound ? int.MaxValue : run.Before.Serving, evictedEarly, cancellationToken);
         }
 
-        return run with { During = during, Blocked = blocked, EvictedEarly = evictedEarly };
+        var forced = leaving.Count == 0 ? during : await ForceAsync(leaving, during, evictedEarly, cancellationToken);
+        var recorded = blocked.Where(block => !_displaced.Contains(block.Key)).ToDictionary(StringComparer.Ordinal);
+        return run with { Held = during, During = forced, Blocked = recorded, EvictedEarly = evictedEarly };
+    }
+
+    /// <summary>Deletes the pods, as an operator, a cloud or an impatient owner does in the end.</summary>
+    private async Task<CopySnapshot> ForceAsync(List<Pod> pods, CopySnapshot held, HashSet<string> evictedEarly,
+        CancellationToken cancellationToken)
+    {
+        foreach (var pod in pods.Where(pod => CopySnapshot.OwnerReferenceOf(pod) is not null && held.PodsByUid.ContainsKey(pod.Uid)))
+        {
+            await cluster.Client.Resource<Pod>().DeleteAsync(pod.Namespace, pod.Name, null, cancellationToken);
+            if (held.LacksController(pod)) await cluster.CreateLikeAsync(pod, isDryRun: false, cancellationToken);
+        }
+
+        var forced = await SettleAsync(held.Serving, evictedEarly, cancellationToken);
+        var replacements = pods.SelectMany(pod => forced.Workloads[held.WorkloadOf(pod)]).Select(pod => pod.Uid);
+        _displaced.UnionWith(replacements.Where(uid => !held.PodsByUid.ContainsKey(uid)));
+        return forced;
+    }
+
+    private async Task<CopySnapshot> SettleAsync(int serving, HashSet<string> evictedEarly, CancellationToken cancellationToken)
+    {
+        var settled = await cluster.SettleAsync(serving, cancellationToken);
+        var hasChanged = await StartWebhooksAsync(settled, evictedEarly, cancellationToken);
+        return hasChanged ? await cluster.SettleAsync(int.MaxValue, cancellationToken) : settled;
     }
 
     /// <summary>Lets time pass for each webhook that has only starting pods. If it needs itself to create pods, the worst case counts:

@@ -13,6 +13,9 @@ internal sealed record FaultRun(RehearsalFault Fault, CopySnapshot Before, CopyS
     /// <summary>By the UID of each pod on a lost node, when it would have been evicted, counted from the loss.</summary>
     public Dictionary<string, TimeSpan> Evictions { get; init; } = [];
 
+    /// <summary>At rest before a blocked drain was forced.</summary>
+    public CopySnapshot Held { get => field ?? During; init; }
+
     /// <summary>By the UID of each pod that a drain cannot evict, the API server's reason. It is null if Karpenter would not ask.</summary>
     public Dictionary<string, string?> Blocked { get; init; } = [];
 
@@ -26,7 +29,16 @@ internal sealed record FaultRun(RehearsalFault Fault, CopySnapshot Before, CopyS
     public List<Pod> NewPods =>
         field ??= During.Pods.FindAll(pod => !Before.PodsByUid.ContainsKey(pod.Uid) && !CopySnapshot.IsPerNode(pod));
 
+    /// <summary>The UIDs of what a component of the copy should have acted on, and never has.</summary>
+    private HashSet<string> Neglected => field ??= [.. new[] { Held, During, After }.Distinct().SelectMany(s => new PendingWork(s).Uids())];
+
     private HashSet<string> FailedNodes => field ??= new(Fault.Nodes, StringComparer.Ordinal);
+
+    /// <summary>Whether the copy has failed to make or to start a pod of the workload, although nothing stands in the way.</summary>
+    public bool HasNeglected(string workload) =>
+        Before.Workloads[workload].Select(pod => pod.ControllerRef?.Uid).OfType<string>()
+            .Concat(NewPods.Where(pod => During.WorkloadOf(pod) == workload).Select(pod => pod.Uid))
+            .Any(Neglected.Contains);
 
     /// <summary>Whether the pod is on a node that is lost or drained.</summary>
     public bool IsOnFailedNode(Pod pod) => FailedNodes.Contains(CopySnapshot.NodeOf(pod));

@@ -23,6 +23,12 @@ internal static class ObjectAdapter
     /// <summary>The annotation of a pod that was made from an earlier template of its StatefulSet.</summary>
     public const string Outdated = Prefix + "outdated";
 
+    /// <summary>The annotation of such a pod if its replacement gets the newest template.</summary>
+    public const string ReplacedByUpdate = Prefix + "replaced-by-update";
+
+    /// <summary>The annotation of a budget whose <c>maxUnavailable</c> the copy has turned into a <c>minAvailable</c>.</summary>
+    public const string Counted = Prefix + "counted";
+
     public const string Prefix = "rehearsal.mk.dev/";
 
     private const string DefaultScheduler = "default-scheduler";
@@ -31,8 +37,7 @@ internal static class ObjectAdapter
 
     public static bool IsDead(KubeNode node) => node.Annotations.ContainsKey(SimulatorKeys.Dead);
 
-    public static KubeNode Killed(KubeNode node) =>
-        node with { Metadata = node.Metadata! with { Annotations = With(node.Annotations, SimulatorKeys.Dead, "true") } };
+    public static KubeNode Killed(KubeNode node) => node with { Metadata = Marked(node.Metadata!, SimulatorKeys.Dead) };
 
     /// <summary>A simulated node offers its whole capacity, and reports no pressure. So the taints of a pressure get other keys.</summary>
     public static KubeNode Node(KubeNode node, string address)
@@ -52,17 +57,21 @@ internal static class ObjectAdapter
         return node.IsReady ? simulated : Killed(simulated);
     }
 
-    /// <summary>A pod that was not ready stays so.</summary>
+    /// <summary>A pod that was not ready stays so. Its addresses belong to another network.</summary>
     public static Pod Pod(Pod pod)
     {
         var (metadata, spec) = Adapt(pod.Metadata!, pod.Spec!);
+        var status = (pod.Status ?? new()) with { PodIP = null, PodIPs = null, HostIP = null, HostIPs = null };
         var annotations = With(metadata.Annotations, KeepRunning, "true");
         if (spec.NodeName is { Length: > 0 } && !pod.IsReady) annotations[NeverReady] = "true";
         var scheduled = pod.Condition("PodScheduled")?.LastTransitionTime ?? pod.Status?.StartTime;
         var startTime = pod.Condition("Ready")?.LastTransitionTime?.Value - scheduled?.Value;
         if (pod.IsReady && startTime is { } time) annotations[StartSeconds] = FormattableString.Invariant($"{time.TotalSeconds:0}");
-        return pod with { Metadata = metadata with { Annotations = annotations }, Spec = spec };
+        return pod with { Metadata = metadata with { Annotations = annotations }, Spec = spec, Status = status };
     }
+
+    public static ObjectMeta Marked(ObjectMeta metadata, string annotation) =>
+        metadata with { Annotations = With(metadata.Annotations, annotation, "true") };
 
     /// <summary>A new pod that differs from this one only in its name and its node.</summary>
     public static Pod Like(Pod pod) => new()

@@ -62,6 +62,7 @@ internal sealed class PendingWork(CopySnapshot snapshot)
     private bool IsPending(Pod pod)
     {
         if (CopySnapshot.IsUnplaced(pod)) return pod.Condition("PodScheduled") is null || pod.Status?.NominatedNodeName is { Length: > 0 };
+        if (!snapshot.Nodes.ContainsKey(CopySnapshot.NodeOf(pod))) return false;
         if (snapshot.IsOnDeadNode(pod)) return pod.IsReady && NodeConditionPlan.IsMarkedSilent(snapshot.Nodes[CopySnapshot.NodeOf(pod)]);
         if (pod.IsBeingDeleted) return !pod.IsTerminal || pod.GracePeriodSeconds > 0;
         if (pod.IsTerminal || pod.IsReady) return false;

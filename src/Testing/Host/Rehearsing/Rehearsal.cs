@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Testing.Host.Rehearsing.Judging;
 
@@ -32,7 +33,13 @@ internal sealed class Rehearsal(CopyCluster cluster, RehearsalRequest request, A
             UnservedWebhooks = cluster.Admission.Webhooks.Unserved,
             Autoscaler = Autoscaler.Assume(original, request.HasAutoscaler),
         };
-        var facts = new CopyFacts(original, gaps) { Webhooks = webhooks, StartTimes = StartingPods.TimesOf(loaded) };
+        var facts = new CopyFacts(original, gaps)
+        {
+            Webhooks = webhooks,
+            StartTimes = StartingPods.TimesOf(loaded),
+            Needs = new Needs(original, request.Needs),
+            PodAutoscalers = await cluster.Store.ListAsync<HorizontalPodAutoscaler>(cancellationToken),
+        };
         send(new() { Workloads = facts.Workloads(), Unready = facts.Unready(), Notes = [.. gaps.Notes()] });
         if (changes.Count > 0) send(new() { Outcome = new(FaultOutcome.OfChange, ChangeJudge.Verdicts(unchanged, facts)) });
 
@@ -47,7 +54,7 @@ internal sealed class Rehearsal(CopyCluster cluster, RehearsalRequest request, A
         foreach (var drain in drains)
         {
             var run = await upgrade.RunAsync(drain, cancellationToken);
-            send(new() { Outcome = new(drain.Name, Judge.Worst([new Judge(run, facts).Verdicts()])) { IsDrain = true } });
+            send(new() { Outcome = new(drain.Name, new Judge(run, facts).Verdicts()) { IsDrain = true } });
         }
     }
 

@@ -5,10 +5,19 @@ using MiniKube.Testing.Host.Serving;
 
 namespace MiniKube.Testing.Tests.Rehearsing;
 
-/// <summary>A small cluster with the nodes n1, n2 and n3, of four CPUs each. All its objects are in the namespace <c>shop</c>.</summary>
+/// <summary>A small cluster with the nodes n1, n2 and n3, of four CPUs each, in the zones z1, z2 and z3. All its objects are in the
+/// namespace <c>shop</c>.</summary>
 internal sealed class Dump
 {
     public const string Unreachable = "{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute";
+
+    public const string Zone = "topology.kubernetes.io/zone";
+
+    /// <summary>The source of a volume on the disk of n1.</summary>
+    public const string LocalDisk = """
+        local: {path: /data}, nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [
+         {key: kubernetes.io/hostname, operator: In, values: [n1]}]}]} }
+        """;
 
     private const string Usual = $"tolerations: [{Unreachable}, tolerationSeconds: 300}}],";
 
@@ -16,14 +25,17 @@ internal sealed class Dump
 
     /// <param name="firstLabels">More labels of n1, in YAML.</param>
     /// <param name="labels">More labels of all nodes, in YAML, each followed by a comma.</param>
-    public Dump(string firstLabels = "", string labels = "")
+    /// <param name="address">That of each node.</param>
+    public Dump(string firstLabels = "", string labels = "", string address = "192.0.2.1")
     {
         foreach (var n in Enumerable.Range(1, 3))
         {
             Add($$"""
                 {apiVersion: v1, kind: Node,
-                 metadata: {name: n{{n}}, labels: {kubernetes.io/hostname: n{{n}}, {{labels}} {{(n == 1 ? firstLabels : "")}} } },
-                 status: {allocatable: {cpu: "4", memory: 8Gi, pods: "110"}, conditions: [{type: Ready, status: "True"}] } }
+                 metadata: {name: n{{n}},
+                  labels: {kubernetes.io/hostname: n{{n}}, {{Zone}}: z{{n}}, {{labels}} {{(n == 1 ? firstLabels : "")}} } },
+                 status: {allocatable: {cpu: "4", memory: 8Gi, pods: "110"}, conditions: [{type: Ready, status: "True"}],
+                  addresses: [{type: InternalIP, address: "{{address}}"}] } }
                 """);
         }
     }
@@ -31,6 +43,8 @@ internal sealed class Dump
     public IReadOnlyList<string> Unread { get; init; } = [];
 
     public List<string> Changes { get; } = [];
+
+    public List<StatedNeed> Needs { get; } = [];
 
     public bool? HasAutoscaler { get; set; }
 
@@ -40,11 +54,23 @@ internal sealed class Dump
     /// <summary>The annotations of the pods that are added next, in YAML.</summary>
     public string Annotations { get; set; } = "";
 
+    /// <summary>More labels of the pods that are added next, in YAML.</summary>
+    public string Labels { get; set; } = "";
+
+    /// <summary>The status of the sets that are added next, in YAML.</summary>
+    public string Status { get; set; } = "";
+
+    /// <summary>Is called before the rehearsal begins.</summary>
+    public Action<CopyCluster>? Prepare { get; set; }
+
     /// <summary>Is called when the copy is at rest, and after each fault.</summary>
     public Action<CopyAdmission>? Observe { get; set; }
 
     /// <summary>What the last rehearsal has said about the copy at rest.</summary>
     public RehearsalMessage Start { get; private set; } = new();
+
+    /// <summary>Each finding of the last rehearsal, as in <see cref="Lines"/>.</summary>
+    public List<string> Findings { get; private set; } = [];
 
     /// <summary>The spec of a pod without its braces.</summary>
     public static string Spec(string cpu = "100m", string more = Usual) =>
@@ -57,6 +83,14 @@ internal sealed class Dump
     public static string Budget(string name, string rule) => $$"""
         {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: {{name}}, namespace: shop},
          spec: { {{rule}}, selector: {matchLabels: {app: {{name}} } } } }
+        """;
+
+    /// <summary>A budget that belongs to the same operator's object as the pods of <paramref name="owner"/>.</summary>
+    public static string OperatorsBudget(string owner, string rule, string role = "") => $$"""
+        {apiVersion: policy/v1, kind: PodDisruptionBudget,
+         metadata: {name: {{owner}}{{role}}, namespace: shop,
+          ownerReferences: [{apiVersion: example.com/v1, kind: Cluster, name: {{owner}}, uid: {{owner}} }]},
+         spec: { {{rule}}, selector: {matchLabels: {app: {{owner}}, {{(role is "" ? "" : $"role: {role}")}} } } } }
         """;
 
     public static string Json(string yaml) => YamlDocuments.Parse(yaml).Single().ToJsonString();
@@ -97,6 +131,7 @@ internal sealed class Dump
         var (count, restart) = kind == "Job" ? ("manualSelector: true, parallelism", "restartPolicy: Never,") : ("replicas", "");
         Add($$"""
             {apiVersion: {{version}}, kind: {{kind}}, metadata: {name: {{name}}, namespace: shop, uid: {{name}}, generation: 1},
+             status: { {{Status}} },
              spec: { {{more}} {{count}}: {{placed.Length}}, selector: {matchLabels: {app: {{name}} } },
               template: {metadata: {labels: {app: {{name}} } }, spec: { {{restart}} {{spec ?? Spec()}} } } } }
             """);
@@ -110,7 +145,7 @@ internal sealed class Dump
         var start = new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
         var times = StartSeconds is { } seconds ? $"lastTransitionTime: '{start.AddSeconds(seconds):s}Z'" : "";
         _pods.Add(Json($$"""
-            {apiVersion: v1, kind: Pod, metadata: {name: {{owner}}-{{index}}, namespace: shop, labels: {app: {{owner}} },
+            {apiVersion: v1, kind: Pod, metadata: {name: {{owner}}-{{index}}, namespace: shop, labels: {app: {{owner}}, {{Labels}} },
               finalizers: [{{finalizers}}], annotations: { {{Annotations}} },
               ownerReferences: [{apiVersion: {{version}}, kind: {{ownerKind}}, name: {{owner}}, uid: {{owner}}, controller: true}]},
              spec: {nodeName: {{node}}, {{spec}} },
@@ -123,20 +158,27 @@ internal sealed class Dump
     public Task<Dictionary<string, WorkloadVerdict>> RehearseAsync(string nodes, bool isDrain = false) =>
         RehearseAsync([new("fault", nodes.Split(' '), isDrain)]);
 
+    /// <summary>Loses n1 together with its zone.</summary>
+    public Task<Dictionary<string, WorkloadVerdict>> LoseZoneAsync() =>
+        RehearseAsync([new RehearsalFault("fault", ["n1"], IsDrain: false) { LostZones = ["z1"] }]);
+
     /// <summary>Drains all nodes in turn, and returns the worst verdict of each workload.</summary>
     public Task<Dictionary<string, WorkloadVerdict>> UpgradeAsync(bool surge = false) =>
         RehearseAsync([.. "123".Select(n => new RehearsalFault($"draining n{n}", [$"n{n}"], IsDrain: true) { ReplacesNodes = surge })]);
 
     /// <summary>One line for each workload, with its summary and its weakness.</summary>
     public static List<string> Lines(Dictionary<string, WorkloadVerdict> verdicts) =>
-        [.. verdicts.Select(pair => $"{pair.Key}: {pair.Value.Summary} ({pair.Value.Weakness})").Order(StringComparer.Ordinal)];
+        [.. verdicts.Values.Select(Line).Order(StringComparer.Ordinal)];
+
+    private static string Line(WorkloadVerdict verdict) => $"{verdict.Workload.Split('/')[^1]}: {verdict.Summary} ({verdict.Weakness})";
 
     private async Task<Dictionary<string, WorkloadVerdict>> RehearseAsync(List<RehearsalFault> faults)
     {
         using var folder = HostFolder.Create(Path.GetTempPath());
         await using var cluster = await CopyCluster.StartAsync([.. _objects, .. _pods], $"{folder.Path}/copy", new ClusterLog(), default);
+        Prepare?.Invoke(cluster);
         List<RehearsalMessage> messages = [];
-        var request = new RehearsalRequest(faults, Unread, 0, 0, KeepIn: null) { HasAutoscaler = HasAutoscaler };
+        var request = new RehearsalRequest(faults, Unread, 0, 0, KeepIn: null) { HasAutoscaler = HasAutoscaler, Needs = Needs };
         var rehearsal = new Rehearsal(cluster, request, message =>
         {
             messages.Add(message);
@@ -144,8 +186,9 @@ internal sealed class Dump
         });
         await rehearsal.RunAsync(Changes.ConvertAll(Json), CancellationToken.None);
         Start = messages[0];
-        return messages.TakeLast(faults.Count).SelectMany(message => message.Outcome!.Verdicts)
-            .OrderByDescending(verdict => verdict.Harm)
+        var verdicts = messages.TakeLast(faults.Count).SelectMany(message => message.Outcome!.Verdicts).ToList();
+        Findings = [.. verdicts.Where(verdict => verdict.Harm > Harm.NotJudged).Select(Line).Distinct().Order(StringComparer.Ordinal)];
+        return verdicts.OrderByDescending(verdict => verdict.Harm)
             .DistinctBy(verdict => verdict.Workload)
             .ToDictionary(verdict => verdict.Workload.Split('/')[^1], StringComparer.Ordinal);
     }

@@ -164,17 +164,13 @@ public sealed class RehearsedUpgradeTests
     [Fact]
     public async Task A_surge_brings_room_and_takes_local_volumes_away()
     {
-        const string Local = """
-            local: {path: /data}, nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [
-             {key: kubernetes.io/hostname, operator: In, values: [n1]}]}]} }
-            """;
         var dump = new Dump().Set("ReplicaSet", "large", "n1 n1 n2 n2 n3 n3", Spec("1900m")).Add(Budget("large", "maxUnavailable: 1"))
-            .Set("ReplicaSet", "local", "n1", WithDisk).Disk(source: Local);
+            .Set("ReplicaSet", "local", "n1", WithDisk).Disk(source: LocalDisk);
 
         Assert.Equal(["large: blocks the drain (budget)", "local: down while the node is drained (pinned volume)"],
             Lines(await dump.RehearseAsync("n1", isDrain: true)));
-        Assert.Equal(["large: unharmed ()", "local: down until somebody acts (pinned volume)"],
-            Lines(await dump.UpgradeAsync(surge: true)));
+        Assert.Equal(Harm.Unharmed, (await dump.UpgradeAsync(surge: true))["large"].Harm);
+        Assert.Equal(["local: down until somebody acts (pinned volume)", "local: loses its data (lost data)"], dump.Findings);
     }
 
     [Fact]

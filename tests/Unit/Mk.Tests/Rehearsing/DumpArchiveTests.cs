@@ -15,6 +15,15 @@ public sealed class DumpArchiveTests : DumpSamples
         .. ((string[])["xz", "bzip2"]).Where(program => Programs.Find(program) is not null).Select(program => $"tar.{program}"),
     ];
 
+    [Fact]
+    public void A_file_of_pzstd_has_a_skippable_frame_before_each_part()
+    {
+        byte[] skippable = [0x50, 0x2A, 0x4D, 0x18, 4, 0, 0, 0, 0, 0, 0, 0];
+        var file = Write("dump/all.zst", [.. skippable, .. Pack("zst", Dump), .. skippable, .. Pack("zst", Bytes(Pod("q")))]);
+
+        Assert.Equal(["shop/p", "shop/q"], Read(Path.GetDirectoryName(file)!).Placements.Keys);
+    }
+
     [Theory]
     [MemberData(nameof(Formats))]
     public void A_format_is_recognized_by_its_content_and_no_secret_is_kept(string formats)

@@ -35,7 +35,15 @@ public sealed class DumpLayoutTests : DumpSamples
 
         Assert.Equal(["shop/a", "shop/b"], copy.Placements.Keys);
         Assert.Contains("PodDisruptionBudget", copy.Unread);
-        AssertRefused(Write("dump.txt", text + LogStart + "started\n"), "is cut off");
+    }
+
+    [Fact]
+    public void A_dump_that_ends_in_a_log_is_read_as_far_as_it_goes()
+    {
+        var copy = Read(Write("dump.txt", $"{Node}\n{Pod("a")}\n{LogStart}started\n"));
+
+        Assert.Equal(["shop/a"], copy.Placements.Keys);
+        Assert.Contains(copy.Notes(), note => note.Contains("ends in the log of a container", StringComparison.Ordinal));
     }
 
     [Fact]

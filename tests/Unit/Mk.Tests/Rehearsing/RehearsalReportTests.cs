@@ -47,6 +47,42 @@ public sealed class RehearsalReportTests : IDisposable
     }
 
     [Fact]
+    public void Lost_data_comes_first_and_a_wait_for_an_operator_is_no_stop()
+    {
+        var waiting = Blocker with { Harm = Harm.WaitsForOperator };
+        var report = Report([Drain("n1", waiting), Drain("n2", Verdict("shop/db", Harm.LosesData, "lost data", CauseCategory.LosesData))]);
+
+        Assert.Equal("The upgrade pauses at n1, where the drain of Deployment bank/db waits for its operator; besides, the data of "
+            + "Deployment shop/db is lost.", report.Answers.Upgrade);
+        Assert.Equal(["lost data", "budget"], report.Causes.Select(cause => cause.Title));
+    }
+
+    [Fact]
+    public void An_accepted_wait_for_an_operator_does_not_hide_a_block_and_an_accepted_block_covers_it()
+    {
+        var waiting = Blocker with { Harm = Harm.WaitsForOperator };
+
+        Assert.False(Gate(RehearsalGate.Text(Report([Drain("n1", waiting)]).Findings)).Accepts(Blocker));
+        Assert.True(Gate(RehearsalGate.Text(Report([Drain("n1", Blocker)]).Findings)).Accepts(waiting));
+    }
+
+    [Fact]
+    public void The_answers_name_what_is_down_a_sample_and_a_missing_kind()
+    {
+        var report = new RehearsalReport("dump", [Single.Workload, Blocker.Workload], [Drain("n1"), new("losing n1", [])], [])
+        {
+            Unready = [new(Single.Workload, 0, 1, IsDown: true)],
+            Limits = new() { Unread = ["Job", "PodDisruptionBudget"], ReadyNodes = 250, NotReadyNodes = 1, HasChosenLosses = true },
+        };
+
+        const string Down = "1 node and 1 of 2 workloads are down already", Kinds = "the copy lacks PodDisruptionBudgets and Jobs";
+        Assert.Equal("The sampled part of the upgrade finishes as far as it is judged, and no further workload falls below its need "
+            + $"({Down}; only a sample of 200 of 250 nodes was tried; {Kinds}).", report.Answers.Upgrade);
+        Assert.Equal($"After losing n1, no further workload falls below its need ({Down}; {Kinds}).", report.Answers.Loss);
+        Assert.Equal("No findings, but 1 workload down already", report.Title);
+    }
+
+    [Fact]
     public void The_answer_for_one_namespace_says_that_another_stops_the_upgrade() => Assert.Equal(
         "For shop: The upgrade does not finish: it stops at n1, because of another namespace.",
         Report([Drain("n1", Blocker)]).NarrowedTo(["shop"]).Answers.Upgrade);

@@ -23,7 +23,7 @@ public sealed class JudgeTests
     [InlineData("StatefulSet", "a1 a2 b1", null, "a1", "unharmed")]
     [InlineData("StatefulSet", "a1 a2 b1", null, "a1 a2",
         "down to 1 of 3 pods for about 6 minutes, which is too few if it needs a majority")]
-    [InlineData("StatefulSet", "a1 a2 b1", 1, "a1 a2", "unharmed")]
+    [InlineData("StatefulSet", "a1 a2 b1", 1, "a1 a2", "down to 1 of 3 pods for about 6 minutes, which is too few if it needs a majority")]
     [InlineData("Database", "a1 a2 b1", null, "a1", "unharmed")]
     [InlineData("Database", "a1 a1", null, "a1", "down until its operator acts")]
     public void The_lowest_point_counts_against_the_need(string kind, string placed, int? budget, string lost, string expected) =>
@@ -156,7 +156,7 @@ public sealed class JudgeTests
     private static PodDisruptionBudget Budget(int needed) => new()
     {
         Metadata = new() { Name = "app", Namespace = "kube-system" },
-        Spec = new() { Selector = new() },
+        Spec = new() { Selector = new(), MinAvailable = needed },
         Status = new() { DesiredHealthy = needed },
     };
 

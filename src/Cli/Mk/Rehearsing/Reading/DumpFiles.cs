@@ -15,6 +15,9 @@ internal sealed record DumpFile(string Name, DumpPath Path, bool IsNamed)
 
     /// <summary>Whether the logs of <c>cluster-info dump</c> were removed from the text.</summary>
     public bool HadLogs { get; init; }
+
+    /// <summary>Whether the last of those logs has no end, so that objects may be missing after it.</summary>
+    public bool EndsInLog { get; init; }
 }
 
 /// <summary>Walks through folders and archives, which it recognizes by their content. It writes nothing to the disk.</summary>
@@ -141,8 +144,9 @@ internal sealed partial class DumpFiles(Action<DumpFile> found)
             return;
         }
 
-        var (text, hasLogs) = DumpText.Read(file.Name, input, nesting > 0 ? DumpLimits.UnpackedFileBytes : DumpLimits.FileBytes);
-        found(file with { Text = text, HadLogs = hasLogs });
+        var limit = nesting > 0 ? DumpLimits.UnpackedFileBytes : DumpLimits.FileBytes;
+        var (text, hasLogs, endsInLog) = DumpText.Read(file.Name, input, limit);
+        found(file with { Text = text, HadLogs = hasLogs, EndsInLog = endsInLog });
     }
 
     private void ReadTar(DumpFile archive, DumpStream input, int nesting)

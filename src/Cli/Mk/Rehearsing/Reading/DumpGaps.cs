@@ -28,6 +28,7 @@ internal sealed class DumpGaps(ClusterCopy copy)
     public void NoteLayout(DumpFile file)
     {
         _isClusterInfo |= file.HadLogs || (file.Path.IsOfClusterInfo && !file.IsNamed);
+        if (file.EndsInLog) copy.Remarks.Add($"{CopyLimits.CutOff}: {file.Name} ends in the log of a container, so pods may be missing.");
         if (file.Path.IsOfMustGather) _collection = "must-gather";
         if (file.Path.IsOfSupportBundle) _collection = "support bundle";
     }
@@ -101,7 +102,7 @@ internal sealed class DumpGaps(ClusterCopy copy)
 
         var assumed = Array.FindAll(["PodDisruptionBudget", "ResourceQuota", "LimitRange"], k => IsAbsent(k) && !copy.Unread.Contains(k));
         if (assumed.Length > 0)
-            copy.Remarks.Add($"The dump has no {string.Join(" and no ", assumed)}. The verdicts assume that the cluster has none.");
+            copy.Remarks.Add($"{CopyLimits.HasNo} {string.Join(" and no ", assumed)}. The verdicts assume that the cluster has none.");
     }
 
     private bool IsAbsent(string kind) => !copy.Has(kind) && !_listedKinds.Contains(kind);

@@ -22,8 +22,8 @@ internal sealed class DumpText
     private static ReadOnlySpan<byte> LogStart => "\n==== START logs for "u8;
 
     /// <summary>Reads UTF-8, unless a byte order mark says UTF-16.</summary>
-    /// <exception cref="CommandException">The text exceeds the limit, or ends in a log.</exception>
-    public static (string Text, bool HasLogs) Read(string name, DumpStream input, Limit limit)
+    /// <exception cref="CommandException">The text exceeds the limit.</exception>
+    public static (string Text, bool HasLogs, bool EndsInLog) Read(string name, DumpStream input, Limit limit)
     {
         var encoding = input.Head switch
         {
@@ -35,8 +35,7 @@ internal sealed class DumpText
         var text = new DumpText();
         if (!text.TryFill(utf8, limit.Max))
             throw new CommandException(limit.Refuse($"{name} is too large; split it into several files, such as one for each namespace"));
-        if (text._logEnd is not null) throw new CommandException($"{name} is cut off: it ends in the log of a container");
-        return (text.Finish(), text._hasLogs);
+        return (text.Finish(), text._hasLogs, text._logEnd is not null);
     }
 
     /// <summary>Takes whole lines, so that no marker is split. The marker that ends a log may follow a very long line.</summary>

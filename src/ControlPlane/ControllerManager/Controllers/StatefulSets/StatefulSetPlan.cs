@@ -53,7 +53,7 @@ public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyL
         // 1. Create the missing pods, and delete those that have ended.
         var first = set.Spec?.Ordinals?.Start ?? 0;
         var end = int.CreateSaturating((long)first + (set.Spec?.Replicas ?? 1));
-        var firstUpdated = (long)first + NotUpdated(set, hasBudget);
+        var firstUpdated = FirstUpdated(set, hasBudget);
         var creations = 0;
         for (var ordinal = first; ordinal < end; ordinal++)
         {
@@ -109,6 +109,13 @@ public sealed record StatefulSetPlan(IReadOnlyList<Replica> Replicas, IReadOnlyL
         var isServing = pod.Phase == PodPhase.Running && IsAvailable(set, pod, now);
         return isServing || !IsOrdered(set) ? ReplicaAction.Verify : ReplicaAction.Wait;
     }
+
+    /// <summary>Whether the pod comes back with the set's newest revision if it is deleted.</summary>
+    public static bool IsReplacedByUpdate(StatefulSet set, Pod pod) =>
+        StatefulPods.OrdinalOf(set, pod) >= FirstUpdated(set, hasBudget: true);
+
+    private static long FirstUpdated(StatefulSet set, bool hasBudget) =>
+        (long)(set.Spec?.Ordinals?.Start ?? 0) + NotUpdated(set, hasBudget);
 
     /// <summary>How many of the lowest ordinals are created with the revision from before the update. Without a partition these are the
     /// ones that the update has not reached, so that a broken release does not spread.</summary>

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
@@ -24,6 +25,39 @@ internal sealed record Autoscaler(bool Exists, string? Evidence = null)
     }
 
     public static bool IsRunBy(Pod pod) => IsClusterAutoscaler(pod) || pod.Name.StartsWith("karpenter-", StringComparison.Ordinal);
+
+    /// <summary>No node can be added in a zone that is lost.</summary>
+    public bool MayAddNodeFor(Pod pending, FaultRun run)
+    {
+        if (!Exists || run.Fault.LostZones is not { Count: > 0 } lost) return Exists;
+        if (IsHeldByZones(pending, run.During.Rejections.GetValueOrDefault(pending.Uid))) return false;
+
+        var nodes = run.During.Nodes.Values;
+        var zones = nodes.Select(ZoneOf).Distinct(StringComparer.Ordinal).Except(lost, StringComparer.Ordinal);
+        return zones.SelectMany(zone => nodes.Select(node => MovedTo(zone, node)))
+            .Any(node => pending.Spec!.Selects(node) && run.During.VolumesOf(pending).All(volume => volume.IsReachableFrom(node)));
+    }
+
+    private static string ZoneOf(KubeNode node) => node.Labels.GetValueOrDefault(WellKnownLabels.Zone, "");
+
+    /// <summary>Clouds and storage drivers have labels of their own for the zone.</summary>
+    private static KubeNode MovedTo(string zone, KubeNode node)
+    {
+        var labels = node.Labels.ToDictionary(label => label.Key, label => label.Value == ZoneOf(node) ? zone : label.Value);
+        return node with { Metadata = node.Metadata! with { Labels = labels } };
+    }
+
+    /// <summary>Whether the pod has room, and its rules for zones leave it only the lost one.</summary>
+    private static bool IsHeldByZones(Pod pod, Rejection? rejection)
+    {
+        var plugins = rejection?.Causes.Select(cause => cause.Plugin).Except(["TaintToleration", "NodeAffinity", "NodeUnschedulable"]);
+        if (plugins?.ToList() is not [_, ..] causes || causes.Except(["PodTopologySpread", "InterPodAffinity"]).Any()) return false;
+
+        var spreads = (pod.Spec!.TopologySpreadConstraints ?? []).Where(spread => spread.WhenUnsatisfiable == "DoNotSchedule");
+        var terms = pod.Spec.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [];
+        return spreads.Select(spread => spread.TopologyKey).Concat(terms.Select(term => term.TopologyKey)).Distinct().ToList()
+            is [WellKnownLabels.Zone];
+    }
 
     private static bool HasProvider(KubeNode node, string scheme, string part) => node.Spec?.ProviderID is { } id
         && id.StartsWith(scheme, StringComparison.Ordinal) && id.Contains(part, StringComparison.Ordinal);

@@ -23,9 +23,11 @@ internal sealed class BlockedDrains(FaultRun run, CopyFacts facts)
         var made = run.During.Workloads[workload].Where(pod => pod.IsActive && !run.Before.PodsByUid.ContainsKey(pod.Uid));
         var evicted = pods.Where(pod => run.IsOnFailedNode(pod) && !run.Survives(pod));
         if (!evicted.Any(old => made.Any(pod => MayReturn(pod, run.During.Nodes[CopySnapshot.NodeOf(old)])))) return null;
+        var (reason, advice) = run.Before.FixedNodeOf(pods[0]) is { } node
+            ? ($"Its template has nodeName: {node}", "Remove nodeName from its template.")
+            : ("It tolerates the cordon", $"Remove its toleration of {Taints.Unschedulable} or of all taints.");
         return new("returns to the node", "Pods that return to a cordoned node",
-            "A cordon does not keep its new pod away. kubectl drain ends, but an upgrade that waits for an empty node may not",
-            $"Remove its toleration of {Taints.Unschedulable} or of all taints, and any nodeName in its template.");
+            $"{reason}, so its new pod returns. kubectl drain ends, but an upgrade that waits for an empty node may not", advice);
     }
 
     private static Weakness ExplainKarpenter(Pod pod) => new("do-not-disrupt", "Karpenter does not replace the node",
@@ -49,8 +51,7 @@ internal sealed class BlockedDrains(FaultRun run, CopyFacts facts)
 
     private Weakness ExplainRefusal(Pod blocked, string refusal)
     {
-        var during = run.During;
-        var budgets = during.BudgetsOf(blocked).ToList();
+        var budgets = run.Held.BudgetsOf(blocked).ToList();
         if (budgets is not [var budget])
         {
             var names = string.Join(" and ", budgets.Select(one => one.Key));
@@ -59,7 +60,7 @@ internal sealed class BlockedDrains(FaultRun run, CopyFacts facts)
 
         // The budget may wait for a new pod, also for one of another workload.
         var isStrict = budget.Status is { ExpectedPods: > 0 } status && status.DesiredHealthy >= status.ExpectedPods && AllServe(budget);
-        var missing = new MissingPods(run, facts, during);
+        var missing = new MissingPods(run, facts, run.Held);
         var workloads = facts.Original.PodsOf(budget).Select(facts.Original.WorkloadOf).Distinct(StringComparer.Ordinal);
         if (!isStrict && workloads.Select(missing.ExplainNewPods).FirstOrDefault(found => found is not null) is { } obstacle)
         {
@@ -67,23 +68,45 @@ internal sealed class BlockedDrains(FaultRun run, CopyFacts facts)
             return obstacle with { Name = Budget, Cause = cause, Reason = $"{refusal.TrimEnd('.')}. {obstacle.Reason}" };
         }
 
-        return new(Budget, $"The budget {budget.Key} allows no eviction", refusal, AdviceFor(blocked, budget)) { IsCertain = true };
+        var block = new Weakness(Budget, $"The budget {budget.Key} allows no eviction", refusal, AdviceFor(blocked, budget));
+        if (!isStrict && workloads.Any(run.HasNeglected)) return block with { Doubt = CopyGaps.Failure };
+        if (!isStrict || !CanBeMoved(blocked, budget)) return block with { IsCertain = true };
+
+        return new(Budget, "Drains that wait for an operator",
+            $"The operator's budget {budget.Key} allows no eviction. Another pod can take over, and the copy has no operator to arrange that",
+            "Check that the operator moves the pod when its node is cordoned. If it does, accept this finding.")
+        {
+            IsCertain = true,
+            WaitsForOperator = true,
+        };
     }
 
-    private bool AllServe(PodDisruptionBudget budget) => run.During.PodsOf(budget).All(run.During.Serves);
+    /// <summary>Whether the budget is an operator's, and a pod on another node can take over.</summary>
+    private bool CanBeMoved(Pod blocked, PodDisruptionBudget budget)
+    {
+        // KubeVirt migrates a machine to a new pod, and Longhorn has a pod of its own for each node.
+        var hasSuccessor = CopySnapshot.OwnerReferenceOf(blocked)?.Kind is "VirtualMachineInstance" or "InstanceManager";
+        if (!hasSuccessor && !facts.Needs.IsOperators(budget)) return false;
+
+        var state = hasSuccessor ? run.During : run.Held;
+        return state.Workloads[state.WorkloadOf(blocked)].Concat(state.PodsOf(budget))
+            .Any(pod => state.Serves(pod) && !run.IsOnFailedNode(pod));
+    }
+
+    private bool AllServe(PodDisruptionBudget budget) => run.Held.PodsOf(budget).All(run.Held.Serves);
 
     private string AdviceFor(Pod blocked, PodDisruptionBudget budget)
     {
         if (DisruptionPlan.FailureOf(budget) is not null)
             return "Let the budget select only pods whose controller has replicas, or give it a number as minAvailable.";
-        if (!run.During.Serves(blocked))
+        if (!run.Held.Serves(blocked))
             return "Fix its pods that are not ready, or give the budget unhealthyPodEvictionPolicy: AlwaysAllow.";
         if (!AllServe(budget)) return "Fix the pods of the budget that are not ready.";
         if (budget.Status?.ExpectedPods == 0) return "The budget counts no pods without a controller, so give it a number as minAvailable.";
-        if (run.During.LacksController(blocked) || facts.ManagerOf(blocked) is not null)
-            return "See whether its operator moves the pod when the node is cordoned. If not, run more instances or relax the budget.";
+        if (facts.Needs.IsOperators(budget)) return "Let its operator run another instance on another node, or turn the budget off there.";
+        if (run.Held.LacksController(blocked)) return "Run more instances, or relax the budget.";
 
-        var replicas = run.During.PodsOf(budget).Count();
+        var replicas = run.Held.PodsOf(budget).Count();
         if (facts.SharesDisk(blocked))
             return $"Remove the budget and accept an outage, because its pods share a disk. Or: {MissingPods.SharedDiskAdvice}";
         var rule = budget.Spec?.MinAvailable is null ? "maxUnavailable: 1" : "maxUnavailable: 1 instead of minAvailable";

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Simulated;
 
@@ -14,7 +15,9 @@ internal sealed record CopyFacts(CopySnapshot Original, CopyGaps Gaps)
     /// <summary>By workload, how long its pods took to become ready, if their timestamps say so.</summary>
     public Dictionary<string, TimeSpan> StartTimes { get; init; } = [];
 
-    public Needs Needs => field ??= new Needs(Original);
+    public Needs Needs { get => field ??= new Needs(Original); init; }
+
+    public IReadOnlyList<HorizontalPodAutoscaler> PodAutoscalers { get; init; } = [];
 
     public ControlPlaneNodes ControlPlane => field ??= new ControlPlaneNodes(Original);
 

@@ -12,6 +12,8 @@ internal sealed record CopyGaps
 {
     public const string NeedsNode = "It needs a new node, which an autoscaler may add";
 
+    public const string Failure = "The copy has failed to start a new pod, for no reason that the cluster's objects show";
+
     private static readonly string[] VolumeKinds = ["StorageClass", "CSINode", "CSIDriver"];
 
     /// <summary>The kinds that the cluster may have, and the copy lacks.</summary>
@@ -66,7 +68,8 @@ internal sealed record CopyGaps
         if (run.During.RefusalOf(workload) is { By: Refuser.Other } refusal)
             return $"The copy refuses a pod that the real cluster runs: {refusal.Message}";
         var isGated = run.During.Workloads[workload].Any(pod => pod.Spec?.SchedulingGates is { Count: > 0 });
-        return isGated ? "Nothing in the copy opens its scheduling gates" : null;
+        if (isGated) return "Nothing in the copy opens its scheduling gates";
+        return run.HasNeglected(workload) ? Failure : null;
     }
 
     /// <summary>Why new pods that start in the copy may not start in the real cluster.</summary>

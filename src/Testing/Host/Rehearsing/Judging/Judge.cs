@@ -9,7 +9,7 @@ internal sealed class Judge(FaultRun run, CopyFacts facts)
     private List<WorkloadVerdict>? _verdicts;
 
     /// <summary>Whether another order of the new pods could change a verdict.</summary>
-    public bool DependsOnOrder => _competition.Exists && Verdicts().Exists(verdict => verdict.Harm > Harm.Unharmed || verdict.MayDiffer);
+    public bool DependsOnOrder => _competition.Exists && Verdicts().Exists(verdict => verdict.Harm > Harm.Unharmed);
 
     /// <summary>The worst that any attempt has shown for each workload.</summary>
     public static List<WorkloadVerdict> Worst(IReadOnlyList<List<WorkloadVerdict>> attempts)
@@ -19,9 +19,7 @@ internal sealed class Judge(FaultRun run, CopyFacts facts)
         {
             var worst = all.OrderByDescending(verdict => verdict.Harm).ThenBy(verdict => verdict.After).First();
             var attemptsDisagree = all.Count() < attempts.Count || all.Any(verdict => verdict.Harm != worst.Harm);
-            var mayDiffer = attemptsDisagree || all.Any(verdict => verdict.MayDiffer);
-            if (mayDiffer && worst.Harm == Harm.Unharmed) worst = worst with { Harm = Harm.AtRisk, Summary = "at risk" };
-            result.Add(worst with { MayDiffer = mayDiffer });
+            result.Add(WorkloadJudge.Doubted(worst, attemptsDisagree || all.Any(verdict => verdict.MayDiffer)));
         }
 
         return result;
@@ -35,7 +33,11 @@ internal sealed class Judge(FaultRun run, CopyFacts facts)
         foreach (var pods in run.Before.Workloads)
         {
             var isInDoubt = _competition.Threatened.Contains(pods.Key) || facts.Gaps.Restless.Contains(pods.Key);
-            if (isInDoubt || pods.Any(run.Hits)) _verdicts.Add(new WorkloadJudge(run, facts, _competition, pods.Key).Verdict());
+            if (!isInDoubt && !pods.Any(run.Hits)) continue;
+
+            var hazards = new DrainHazards(run, facts, pods.Key).Verdicts().ToList();
+            var counted = new WorkloadJudge(run, facts, _competition, pods.Key).Verdicts();
+            _verdicts.AddRange([.. counted.Where(verdict => hazards.Count == 0 || verdict.Harm != Harm.Unharmed), .. hazards]);
         }
 
         return _verdicts;

@@ -26,6 +26,12 @@ internal sealed class MissingPods(FaultRun run, CopyFacts facts, CopySnapshot sn
         }
 
         if (!run.Fault.IsDrain && facts.ControlPlane.WhyDown(run.Fault.Nodes) is { } reason) return Weakness.OfControlPlane(reason);
+        if (run.Before.FixedNodeOf(hit) is { } node && run.IsOnFailedNode(hit))
+        {
+            return Certain(new("node name", "Templates that name their node", $"Its template has nodeName: {node}",
+                "Remove nodeName from its template, and use a nodeSelector that several nodes match."));
+        }
+
         if (FailureOf(hit) is { } failure)
         {
             return Certain(new("failed job", "Jobs that fail when they lose a pod", $"The Job fails: {failure}",
@@ -40,7 +46,10 @@ internal sealed class MissingPods(FaultRun run, CopyFacts facts, CopySnapshot sn
 
         return ExplainDeadPod(workload) ?? new("no new pod", "Controllers that wait for pods that are not ready",
             "No new pod becomes ready. A StatefulSet, for example, first waits for its pods that are not ready",
-            "Fix its pods that are not ready.");
+            "Fix its pods that are not ready.")
+        {
+            Doubt = facts.Original.Workloads[workload].All(facts.Original.Serves) ? CopyGaps.Failure : null,
+        };
     }
 
     /// <summary>Returns null unless a new pod is refused, is Pending, or waits for a disk.</summary>

@@ -26,7 +26,7 @@ internal sealed class Outages(FaultRun run, CopyFacts facts)
                 MissingPods.SharedDiskAdvice);
         }
 
-        return run.Fault.IsDrain ? ExplainDrain(need.Workload, pods[0]) : ExplainLoss(need, pods[0]);
+        return run.Fault.IsDrain ? ExplainDrain(need, pods[0]) : ExplainLoss(need, pods[0]);
     }
 
     /// <summary>Such as <c>for about 6 minutes</c>.</summary>
@@ -50,21 +50,23 @@ internal sealed class Outages(FaultRun run, CopyFacts facts)
         return new(Weakness.OneReplica, "Single replicas", reason, advice);
     }
 
-    private Weakness ExplainDrain(string workload, Pod pod)
+    private Weakness ExplainDrain(Need need, Pod pod)
     {
+        var workload = need.Workload;
         var start = facts.StartTimes.TryGetValue(workload, out var known)
             ? Invariant($"Its pods took {known.TotalSeconds:0} seconds to start")
             : Invariant($"Its pods are assumed to take {StartingPods.UsualStart.TotalSeconds:0} seconds to start");
         var hasBudget = facts.Needs.BudgetsOf(workload).Count > 0;
         var advice = hasBudget
-            ? "Replace its budget by one that selects only its pods and keeps at least one of them ready."
+            ? Invariant($"Replace its budget by one that selects only its pods and keeps at least {need.Pods} of them ready.")
             : "Give it a PodDisruptionBudget with maxUnavailable: 1.";
         if (run.Before.LacksController(pod) && !hasBudget) advice = "Give it a PodDisruptionBudget whose minAvailable leaves one pod free.";
 
         // A budget would wait forever for a new pod that cannot start.
         if (new MissingPods(run, facts, run.During).ExplainNewPods(workload) is { } obstacle)
             advice = $"First let its new pods start during a drain: {obstacle.Advice} {advice}";
-        return new(Weakness.NoBudget, "Replicas that no budget protects", $"{start}, and no budget makes a drain wait for them", advice);
+        var wait = hasBudget ? "its budget lets a drain go on without enough of them" : "no budget makes a drain wait for them";
+        return new(Weakness.NoBudget, "Replicas that no budget protects", $"{start}, and {wait}", advice);
     }
 
     /// <summary>Spreading is only advised if an even spread over the nodes or zones that the pods may use would be enough.</summary>

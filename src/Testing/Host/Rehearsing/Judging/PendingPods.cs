@@ -68,6 +68,7 @@ internal static class PendingPods
         var reason = $"Its new pod stays Pending: {SchedulerSays(pending, snapshot)}";
         return first with
         {
+            Cause = isRemoved ? Weakness.LostData : first.Cause,
             Reason = isRemoved ? $"The data of its local volume is lost with the old node. {reason}" : reason,
             Advice = alsoLacksRoom ? $"{first.Advice} Some nodes also lack room." : first.Advice,
             NeedsNode = !isLocal && CanUseNewNode(pending, snapshot),

@@ -22,8 +22,12 @@ internal sealed class StartingPods(CopyFacts facts)
     private volatile ImmutableHashSet<string> _started = [.. facts.Original.PodsByUid.Keys];
     private volatile CopySnapshot _before = facts.Original;
 
+    /// <summary>The workloads whose budgets keep all that they need.</summary>
     private HashSet<string> WaitedFor { get; } =
-        [.. facts.Original.Workloads.Select(pods => pods.Key).Where(workload => facts.Needs.KeptByBudgets(workload) > 0)];
+    [
+        .. facts.Original.Workloads.Select(pods => pods.Key)
+            .Where(workload => facts.Needs.KeptByBudgets(workload) >= facts.Needs.Of(workload)[0].Pods),
+    ];
 
     /// <summary>By workload, the median time that its pods took to become ready.</summary>
     public static Dictionary<string, TimeSpan> TimesOf(CopySnapshot loaded)

@@ -10,12 +10,19 @@ internal sealed record Weakness(string Name, string Cause, string Reason, string
 {
     public const string NoBudget = "no budget", OneReplica = "one replica";
     public const string Together = "replicas together", TerminatingPod = "terminating pod";
+    public const string LostData = "Local volumes that are removed with their nodes";
 
     /// <summary>Whether it holds whatever becomes of new pods, so that no gap of the copy puts it in doubt.</summary>
     public bool IsCertain { get; init; }
 
     /// <summary>Whether a new node could end it.</summary>
     public bool NeedsNode { get; init; }
+
+    /// <summary>Whether it is a block that an operator can end.</summary>
+    public bool WaitsForOperator { get; init; }
+
+    /// <summary>Why it may be a failure of the copy, or null. The workload is not judged then.</summary>
+    public string? Doubt { get; init; }
 
     public static Weakness OfControlPlane(string reason) => new("control plane", "The control plane fails, so no pod is replaced", reason,
         "Run the control plane and etcd on three nodes, each in a zone of its own.")

@@ -25,22 +25,37 @@ internal sealed class WorkloadJudge(FaultRun run, CopyFacts facts, Competition c
     public static WorkloadVerdict Explained(WorkloadVerdict verdict, Weakness weakness) =>
         verdict with { Weakness = weakness.Name, Cause = weakness.Cause, Reason = weakness.Reason, Advice = weakness.Advice };
 
-    public WorkloadVerdict Verdict()
-    {
-        var verdict = Decide();
+    /// <param name="mayDiffer">Whether the scheduler could have chosen in another way.</param>
+    public static WorkloadVerdict Doubted(WorkloadVerdict verdict, bool mayDiffer) => mayDiffer && verdict.Harm == Harm.Unharmed
+        ? verdict with { Harm = Harm.AtRisk, Summary = "at risk", MayDiffer = true }
+        : verdict with { MayDiffer = mayDiffer };
 
+    /// <summary>A block has a second verdict if the workload stays below its need once the drain has been forced.</summary>
+    public IEnumerable<WorkloadVerdict> Verdicts()
+    {
+        var block = new BlockedDrains(run, facts).Explain(workload, _pods);
+        yield return WithCompetition(Decide(block));
+        if (block is not null && Decide(block: null) is { IsLasting: true } forced) yield return WithCompetition(forced);
+    }
+
+    private WorkloadVerdict WithCompetition(WorkloadVerdict verdict)
+    {
         // The scheduler could have preempted another workload in its place, or this one in the place of another.
         var mayBeVictim = competition.Threatened.Contains(workload) && (competition.Threatened.Count > 1 || !IsPreempted);
         var needsNewPods = verdict.Harm != Harm.Unharmed || run.Fault.IsDrain || IsJob;
         var tookLastRoom = needsNewPods && NewPods.Any(competition.HasLastRoom);
-        return verdict with { MayDiffer = mayBeVictim || tookLastRoom };
+        return Doubted(verdict, mayBeVictim || tookLastRoom);
     }
 
-    private WorkloadVerdict Decide()
+    private WorkloadVerdict Decide(Weakness? block)
     {
         // 1. Find what the copy shows.
-        var block = new BlockedDrains(run, facts).Explain(workload, _pods);
-        var seen = block is null ? FindShortage() : new Finding(Harm.BlocksDrain, "blocks the drain", block);
+        var seen = block switch
+        {
+            null => FindShortage(),
+            { WaitsForOperator: true } => new Finding(Harm.WaitsForOperator, "waits for its operator", block),
+            _ => new Finding(Harm.BlocksDrain, "blocks the drain", block),
+        };
         var outage = FindOutage();
         if (block is not { IsCertain: true })
         {
@@ -52,6 +67,7 @@ internal sealed class WorkloadJudge(FaultRun run, CopyFacts facts, Competition c
         // 2. What is certain is said, whoever owns the pods.
         if (seen is { Weakness.IsCertain: true }) return Harmed(WithRootCause(seen, outage));
         var mayHaveBudget = run.Fault.IsDrain && facts.Gaps.LacksBudgets;
+        if (mayHaveBudget && outage?.Weakness.Name == Weakness.NoBudget) outage = null;
         if (mayHaveBudget && seen is null && outage?.Weakness.Name != Weakness.OneReplica)
             return NotJudged("The copy lacks the kind PodDisruptionBudget", seen);
 
@@ -85,7 +101,11 @@ internal sealed class WorkloadJudge(FaultRun run, CopyFacts facts, Competition c
     {
         if (facts.Gaps.WhyNewPodsAreUnknown(workload, _pods, run) is { } unknown) return unknown;
         if (seen is null) return facts.Gaps.WhyRecoveryIsUnproven(workload, _pods.FindAll(run.Hits));
-        return seen.Weakness.NeedsNode && facts.Gaps.Autoscaler.Exists ? CopyGaps.NeedsNode : null;
+        if (!seen.Weakness.NeedsNode) return seen.Weakness.Doubt;
+
+        var autoscaler = facts.Gaps.Autoscaler;
+        var mayGetNode = autoscaler.Exists && NewPods.Where(CopySnapshot.IsUnplaced).All(pod => autoscaler.MayAddNodeFor(pod, run));
+        return mayGetNode ? CopyGaps.NeedsNode : null;
     }
 
     /// <summary>Returns the worst need that is not met at rest, with the fault or after it.</summary>
@@ -155,9 +175,9 @@ internal sealed class WorkloadJudge(FaultRun run, CopyFacts facts, Competition c
         if (need.Budget is null && ready == 0) return $"down {duration}";
         var all = need.PodsIn(facts.Original).Count();
         var counted = Invariant($"{verb} to {ready} of {all} {(all == 1 ? "pod" : "pods")} {duration}");
-        return need.Budget is null
+        return need.IsGuess
             ? $"{counted}, which is too few if it needs a majority"
-            : Invariant($"{counted}, and its budget needs {need.Pods}");
+            : Invariant($"{counted}, and {(need.Budget is null ? "it" : "its budget")} needs {need.Pods}");
     }
 
     private WorkloadVerdict Harmed(Finding finding)
@@ -169,18 +189,18 @@ internal sealed class WorkloadJudge(FaultRun run, CopyFacts facts, Competition c
             IsLasting = finding.IsLasting,
             ManagedBy = facts.ManagerOf(_pods[0]),
         };
-        var hasNoPod = Own.Lowest == 0 && finding.Harm != Harm.BlocksDrain;
+        var hasNoPod = Own.Lowest == 0 && verdict.Category != CauseCategory.StopsUpgrade;
         return hasNoPod && finding.Weakness.Name != "control plane" ? WithDependents(verdict) : verdict;
     }
 
     private CauseCategory CategoryOf(Finding finding)
     {
-        if (finding.Harm == Harm.BlocksDrain) return CauseCategory.StopsUpgrade;
+        if (finding.Harm is Harm.BlocksDrain or Harm.WaitsForOperator) return CauseCategory.StopsUpgrade;
         if (finding.Weakness.Name == Weakness.NoBudget) return CauseCategory.NoBudget;
         if (finding.Weakness.Name == Weakness.OneReplica) return CauseCategory.SingleReplica;
 
         var hasReplicas = facts.ReplicasOf(workload) > 1 && !CopySnapshot.IsPerNode(_pods[0]);
-        var hasBudget = _needs.Count > 1;
+        var hasBudget = facts.Needs.BudgetsOf(workload).Count > 0;
         return hasReplicas || hasBudget ? CauseCategory.BuiltToSurvive : CauseCategory.StaysDown;
     }
 
