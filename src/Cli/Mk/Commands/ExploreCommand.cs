@@ -22,13 +22,13 @@ internal static class ExploreCommand
             var folder = flags.Output(result);
 
             // Old reports must not pass for those of a refused command. But a typo must not cost the reports of a search to be resumed.
-            if (!flags.Resumes(result)) folder.Prepare();
+            if (!flags.Resumes(result) && !flags.OnlyLists(result)) folder.Prepare();
             var input = await flags.ReadAsync(result, new ManifestReader(Kubectl.Find()), cancellation);
             if (input.Resumes) folder.Prepare();
             var report = await SearchAsync(input, folder, time, cancellation);
-            await PrintAsync(report, folder);
+            if (!input.Options.OnlyLists) await PrintAsync(report, folder);
             cancellation.ThrowIfCancellationRequested();
-            return report.ExitCode;
+            return input.Options.OnlyLists ? await ListAsync(report) : report.ExitCode;
         });
         return command;
     }
@@ -38,6 +38,13 @@ internal static class ExploreCommand
     {
         using var progress = ProgressPrinter.OfStandardError(time);
         return await new Exploration(input, folder, progress, time).RunAsync(cancellationToken);
+    }
+
+    private static async Task<int> ListAsync(SearchReport report)
+    {
+        if (report.Error is { } error) throw new CommandException(UserText.Plain(error));
+        foreach (var fault in report.Result.Results) await Console.Out.WriteLineAsync(UserText.Plain(fault.Name));
+        return 0;
     }
 
     /// <summary>The reports are written even if the terminal is gone, and the result is printed even if they cannot be written.</summary>

@@ -79,13 +79,14 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
         Result = result,
         Error = error,
         Ignored = input.Options.Ignore,
+        Gate = input.Gate,
         Duration = time.GetUtcNow() - _start,
         Notices = [.. _notices],
     };
 
     private async Task<ExploreResult> SearchAsync(CancellationToken cancellationToken)
     {
-        var passed = ProgressFile.Open(folder.Progress, InputDigest.Of(input), input.Resumes, Notice);
+        var passed = input.Options.OnlyLists ? null : ProgressFile.Open(folder.Progress, InputDigest.Of(input), input.Resumes, Notice);
         var waits = new WaitNotices(lines => progress.Lines(lines.Select(line => $"  {line}")), _secrets, time);
         var installed = await InstallAsync(waits, cancellationToken);
         await using var cluster = installed.Cluster;
@@ -97,7 +98,7 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
             Wording = new Wording(ExploreFlags.NameOf, "To repeat it", fault => input.Repeat.For(fault, _secrets.Hide)),
             StepNames = names,
             UpgradeStep = input.From is null ? null : names.Count - 1,
-            Passed = passed.Earlier,
+            Passed = passed?.Earlier ?? [],
         };
         var listener = new SearchListener
         {
@@ -107,7 +108,7 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
                 Show(step);
             },
             Notice = Notice,
-            Passed = passed.Add,
+            Passed = run => passed?.Add(run),
             Waits = waits,
         };
         _search = new Search(installed.Subject, options, listener, _secrets);
@@ -126,7 +127,7 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
     /// <summary>Only a search of all faults can tell that a known finding is gone.</summary>
     private void NoticeUnusedEntries(ExploreResult result)
     {
-        if (input.Options is not { Shard: null, Skip: [], MoreOnly: [] }) return;
+        if (input.Options is not { Shard: null, Skip: [], MoreOnly: [], OnlyLists: false }) return;
         foreach (var entry in input.Gate.Unused(result))
             Notice($"This accepted finding did not occur. If it is fixed, remove its entry: {entry}");
     }
@@ -140,6 +141,7 @@ internal sealed class Exploration(ExploreInput input, ReportFolder folder, Progr
 
     private void Save(string state)
     {
+        if (input.Options.OnlyLists) return;
         try
         {
             lock (_gate) folder.Write(ReportOf(ResultSoFar, state));

@@ -51,12 +51,15 @@ internal sealed class ExploreFlags
         _pool = Flag<string?>("--load-balancer-pool", "CIDR", "addresses for LoadBalancer Services, which otherwise stay pending"),
         _gpus = Flag<string?>(SimulatedGpus.Flag, "GPUS", "GPUs of each node, such as 8 or count=8,model=A100,memory=80Gi,linked=4"),
         _accept = Flag<string?>("--accept", "FILE", "do not fail for the known findings in this file"),
+        _failOn = Flag<string?>("--fail-on", "CLASS",
+            "exit with 1 from this class on: healing (a restart of the operator repairs it), lasting or never (default healing)"),
         _output = Flag<string?>("--output-dir", "DIR", "where to write report.html and junit.xml (default mk-explore)");
     private readonly Option<int?>
         _parallelism = Flag<int?>("--parallelism", "N", $"how many operators may run at once (default {Usual.Parallelism})"),
         _nodes = Flag<int?>("--nodes", "N", "number of simulated nodes (default 1)");
     private readonly Option<bool>
         _certManager = new("--cert-manager") { Description = "run the stand-in for cert-manager even if no manifest needs it" },
+        _list = new("--list") { Description = "print the names of the faults instead of trying them" },
         _resume = new("--resume") { Description = "skip the faults that passed in the last search, if its input was the same" };
 
     /// <summary>The flag for a member of <see cref="ExploreOptions"/>.</summary>
@@ -68,8 +71,9 @@ internal sealed class ExploreFlags
         Add(_files, _kustomizations, _scenario, _command, _check, _workload);
         _program.AddTo(command);
         Add(_fromFiles, _fromKustomizations, _fromProgram);
-        Add(_only, _skip, _shard, _resume, _ignore, _accept, _patience, _quiet, _timeout, _parallelism);
+        Add(_list, _only, _skip, _shard, _resume, _ignore, _accept, _failOn, _patience, _quiet, _timeout, _parallelism);
         Add(_nodes, _gpus, _podRules, _pool, _gates, _emulated, _certManager, _output);
+        command.AllowsOneOf(_list, _resume);
 
         void Add(params Option[] options) => Array.ForEach(options, command.Options.Add);
     }
@@ -77,6 +81,8 @@ internal sealed class ExploreFlags
     public ReportFolder Output(ParseResult result) => new(result.GetValue(_output) ?? "mk-explore", result.GetValue(_accept));
 
     public bool Resumes(ParseResult result) => result.GetValue(_resume);
+
+    public bool OnlyLists(ParseResult result) => result.GetValue(_list);
 
     /// <summary>Finds all mistakes that can be found without a cluster.</summary>
     public async Task<ExploreInput> ReadAsync(ParseResult result, ManifestReader reader, CancellationToken cancellationToken)
@@ -95,7 +101,7 @@ internal sealed class ExploreFlags
             Resumes = Resumes(result),
             Gate = result.GetValue(_accept) is ""
                 ? throw new CommandException($"{_accept.Name} must not be empty")
-                : SearchGate.Of(result.GetValue(_accept)),
+                : SearchGate.Of(result.GetValue(_accept), result.GetValue(_failOn)),
         };
         return input with { From = await FromAsync(result, input, reader, cancellationToken) };
     }
@@ -174,6 +180,7 @@ internal sealed class ExploreFlags
         var options = new ExploreOptions
         {
             Check = result.GetValue(_check) is { } check ? UserCommand.Of(check, _check.Name).RunAsync : null,
+            OnlyLists = OnlyLists(result),
             MoreOnly = Values(result, _only),
             Shard = ShardOf(result.GetValue(_shard)),
             Skip = Values(result, _skip),

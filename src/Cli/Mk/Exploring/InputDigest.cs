@@ -8,7 +8,8 @@ namespace MiniKube.Cli.Mk.Exploring;
 internal static class InputDigest
 {
     /// <summary>These choose which faults are tried, or where, but do not change the verdict of a run.</summary>
-    private static readonly string[] Neutral = ["--only", "--skip", "--shard", "--resume", "--parallelism", "--output-dir", "--accept"];
+    private static readonly string[] Neutral =
+        ["--only", "--skip", "--shard", "--resume", "--parallelism", "--output-dir", "--accept", "--fail-on"];
 
     /// <summary>Covers the command line, the manifests, the programs, and the files that a word of the command line names.</summary>
     public static string Of(ExploreInput input)

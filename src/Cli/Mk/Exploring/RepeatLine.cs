@@ -11,6 +11,8 @@ namespace MiniKube.Cli.Mk.Exploring;
 internal sealed partial record RepeatLine(string Command, IReadOnlyList<(string Name, string? Value)> Options,
     IReadOnlyList<string> Program, string OutputFolder)
 {
+    private static readonly string[] OfWholeSearch = ["--only", "--skip", "--shard", "--resume", "--output-dir", "--accept", "--fail-on"];
+
     /// <summary>Whether a value of <c>--env</c> may be shown.</summary>
     public static bool IsPublic(string value) => value is "" or "true" or "false" or "default" or [>= '0' and <= '9'];
 
@@ -18,7 +20,7 @@ internal sealed partial record RepeatLine(string Command, IReadOnlyList<(string 
     public string For(string fault, Func<string, string> hide) => string.Join(' ',
     [
         Command, "explore",
-        .. Options.Where(option => option.Name is not ("--only" or "--skip" or "--shard" or "--resume" or "--output-dir" or "--accept"))
+        .. Options.Where(option => !OfWholeSearch.Contains(option.Name))
             .Select(option => option is ("--scenario" or "--scenario-command" or "--check" or "--answer" or "--from-program", { } line)
                 ? Format((option.Name, WithoutSecrets(line, hide)))
                 : Format(option)),

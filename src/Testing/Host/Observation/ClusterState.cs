@@ -40,11 +40,11 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
             var own = rules.FindAll(rule => rule.Selects(source.Resource, source.Name));
             if (own.Exists(rule => rule.Path is null)) continue;
             var fields = new ObjectFields(source, masks).Read();
-            foreach (var path in fields.Keys.Where(path => own.Exists(rule => rule.Covers(path))).ToList()) fields.Remove(path);
+            foreach (var path in fields.Keys.Where(path => IsLeftOut(own, path, fields[path])).ToList()) fields.Remove(path);
             var origin = own.Exists(rule => rule.Covers(Origin.Path)) ? null : origins?.Of(source);
             var past = changes[(source.Resource, source.Namespace, source.Name)];
             var rewrites = await _rewrites.OfAsync(source, [.. past], request, masks, cancellationToken);
-            rewrites?.RemoveAll(rewrite => own.Exists(rule => rule.Covers(rewrite.Path)));
+            rewrites?.RemoveAll(rewrite => IsLeftOut(own, rewrite.Path, rewrite.Before));
             states.Add(new(source.Resource, masks.Apply(source.Namespace), masks.Apply(source.Name), new(fields), origin)
             {
                 EndedPhases = source.IsCustom ? await revisions.EndedPhasesAsync(source, writes, cancellationToken) : null,
@@ -73,6 +73,9 @@ internal sealed class ClusterState(StorageParts storage, RequestJournal journal)
 
         return objects;
     }
+
+    private static bool IsLeftOut(List<IgnoreRule> rules, string path, string? value) =>
+        Bookkeeping.IsRecord(path, value) || rules.Exists(rule => rule.Covers(path));
 
     private static ObjectIdentity IdentityOf(SourceObject source)
     {

@@ -34,9 +34,11 @@ internal closed record Difference(ObjectName Subject)
     };
 }
 
-internal sealed record MissingObject(ObjectName Subject) : Difference(Subject);
+/// <param name="Owner">Its controller, or null.</param>
+internal sealed record MissingObject(ObjectName Subject, ObjectName? Owner = null) : Difference(Subject);
 
-internal sealed record ExtraObject(ObjectName Subject) : Difference(Subject);
+/// <inheritdoc cref="MissingObject"/>
+internal sealed record ExtraObject(ObjectName Subject, ObjectName? Owner = null) : Difference(Subject);
 
 /// <summary>There are too many or too few objects with one generated name.</summary>
 internal sealed record WrongCount(ObjectName Subject, int Found, int Expected) : Difference(Subject);
@@ -48,7 +50,12 @@ internal sealed record NeedlessReplacement(ObjectName Subject) : Difference(Subj
 internal sealed record MissingReplacement(ObjectName Subject) : Difference(Subject);
 
 /// <summary>A field has another value than in the run without faults. A value is null if the field is absent.</summary>
-internal sealed record WrongField(ObjectName Subject, string Path, string? Actual, string? Expected) : Difference(Subject);
+internal sealed record WrongField(ObjectName Subject, string Path, string? Actual, string? Expected) : Difference(Subject)
+{
+    /// <summary>The largest part of the object that has this field, and that one of the runs lacks as a whole. Null if there is none.
+    /// </summary>
+    public string? Subtree { get; init; }
+}
 
 /// <summary>A field has lost a value that it should have kept. See <see cref="KeptValues"/>.</summary>
 /// <param name="IsByFault">False if an upgrade has replaced the value.</param>

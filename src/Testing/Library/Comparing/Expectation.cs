@@ -24,8 +24,9 @@ internal sealed record Expectation(State State)
     };
 
     /// <summary>Also leaves out the objects that the two states do not have equally often.</summary>
-    public Expectation Tolerate(State other) =>
-        (this with { Noise = Noise.Union(other.ObjectsThatDiffer(State)).ToHashSet() }).Learn(other);
+    public Expectation Tolerate(State other) => Without(other.ObjectsThatDiffer(State)).Learn(other);
+
+    public Expectation Without(IEnumerable<NoisyField> fields) => this with { Noise = Noise.Union(fields).ToHashSet() };
 
     public List<Difference> DifferencesOf(State? state)
     {

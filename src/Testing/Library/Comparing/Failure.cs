@@ -9,7 +9,7 @@ internal closed record Failure(FindingKind Kind)
     /// <summary>The text of <see cref="Finding.Problem"/>.</summary>
     public string Problem => this switch
     {
-        WrongState wrong => string.Join('\n', wrong.Differences.Select(difference => WrongState.PrefixOf(wrong.Step) + difference)),
+        WrongState wrong => string.Join('\n', DamageLines.Of(wrong.Differences).Select(line => WrongState.PrefixOf(wrong.Step) + line)),
         UnsafeUpgrade upgrade => string.Join('\n', upgrade.Differences),
         FailedCheck check => check.Message,
         FailedScenario scenario => scenario.Message,

@@ -25,10 +25,12 @@ internal static partial class KeptValues
     public static IEnumerable<LostValue> LostByUpgrade(State before, State after, IReadOnlySet<NoisyField> noise) =>
         Lost(after, before, RewrittenIn(before).ToHashSet(), noise, isUpgrade: true);
 
+    public static string WithoutIndexes(string path) => Index().Replace(path, "[]");
+
     private static IEnumerable<LostValue> Lost(State state, State good, HashSet<NoisyField> rewritten,
         IReadOnlySet<NoisyField> noise, bool isUpgrade)
     {
-        var random = noise.Select(field => field with { Path = Index().Replace(field.Path, "[]") }).ToHashSet();
+        var random = noise.Select(field => field with { Path = WithoutIndexes(field.Path) }).ToHashSet();
         foreach (var item in state.Objects.Where(item => item.Rewrites is [_, ..]).OrderBy(item => item.Id, StringComparer.Ordinal))
         {
             // An operator may update an object where the run without faults has made a new one.
@@ -40,7 +42,7 @@ internal static partial class KeptValues
                 var isSecretData = item.Resource == "secrets" && rewrite.Path.StartsWith("data.", StringComparison.Ordinal);
 
                 // The comparison of runs shows a missing address. It does not show a missing password, which is noise to it.
-                var isKeptByTwin = twin.Fields.Keys.Any(path => Index().Replace(path, "[]") == rewrite.Path);
+                var isKeptByTwin = twin.Fields.Keys.Any(path => WithoutIndexes(path) == rewrite.Path);
                 if (rewrite.IsRemoved && !(isKeptByTwin && (isSecretData || isUpgrade))) continue;
 
                 var isIncomparable = rewrite.IsMasked || State.IsNoise(random, item.Id, rewrite.Path);

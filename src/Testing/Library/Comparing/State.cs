@@ -42,7 +42,7 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
     public List<Difference> ChangesSince(State earlier, IReadOnlySet<NoisyField>? noise) =>
     [
         .. Ids(earlier).Where(id => noise?.Contains(new(id, "*")) != true)
-            .SelectMany(id => Differences([.. _objects[id]], [.. earlier._objects[id]], noise ?? new HashSet<NoisyField>())),
+            .SelectMany(id => Differences(id, earlier, noise ?? new HashSet<NoisyField>())),
     ];
 
     public IEnumerable<NoisyField> ObjectsThatDiffer(State other) =>
@@ -113,7 +113,7 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
     private IEnumerable<Origin> Origins(string id) =>
         _objects[id].Select(item => item.Origin).OfType<Origin>().OrderBy(origin => (origin.Step, origin.Predecessors, origin.Replaced));
 
-    private HashSet<string> Paths(string id) => [.. _objects[id].SelectMany(item => item.Fields.Keys)];
+    public HashSet<string> Paths(string id) => [.. _objects[id].SelectMany(item => item.Fields.Keys)];
 
     private static string CommonWords(string first, string second)
     {
@@ -121,13 +121,19 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
         return common[..(common.AsSpan().LastIndexOfAny('-', '.') + 1)];
     }
 
-    private List<Difference> Differences(List<ObjectState> actual, List<ObjectState> expected, IReadOnlySet<NoisyField> noise)
+    private ObjectName? OwnerOf(ObjectState item) =>
+        item.Identity?.Owner is { } uid && objects.FirstOrDefault(other => other.Identity?.Uid == uid) is { } owner
+            ? ObjectName.Of(owner)
+            : null;
+
+    private List<Difference> Differences(string id, State other, IReadOnlySet<NoisyField> noise)
     {
+        var (actual, expected) = (_objects[id].ToList(), other._objects[id].ToList());
         var name = ObjectName.Of(actual.Concat(expected).First());
         if (actual.Count == 0)
-            return [new MissingObject(name)];
+            return [new MissingObject(name, other.OwnerOf(expected[0]))];
         if (expected.Count == 0)
-            return [new ExtraObject(name)];
+            return [new ExtraObject(name, OwnerOf(actual[0]))];
 
         List<Difference> lines = actual.Count == expected.Count ? [] : [new WrongCount(name, actual.Count, expected.Count)];
 
@@ -152,7 +158,10 @@ internal sealed class State(IReadOnlyList<ObjectState> objects)
             .Select(path => (Path: path, Is: actual.Fields.GetValueOrDefault(path), Was: expected.Fields.GetValueOrDefault(path)))
             .Where(f => f.Is != f.Was && !IsNoise(noise, actual.Id, f.Path)).OrderBy(f => f.Path, StringComparer.Ordinal)
             .Select(f => (f.Path, Is: f.Is is null ? null : Secrets.Hide(f.Is), Was: f.Was is null ? null : Secrets.Hide(f.Was)))
-            .Select(f => new WrongField(ObjectName.Of(actual), f.Path, Show(f.Is, f.Was), Show(f.Was, f.Is))),
+            .Select(f => new WrongField(ObjectName.Of(actual), f.Path, Show(f.Is, f.Was), Show(f.Was, f.Is))
+            {
+                Subtree = f.Is is null ? actual.AbsentPartOf(f.Path) : f.Was is null ? expected.AbsentPartOf(f.Path) : null,
+            }),
     ];
 
     /// <summary>Of a long value, the part in which it differs from the other.</summary>

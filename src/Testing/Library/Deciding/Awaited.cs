@@ -17,6 +17,7 @@ internal static class Awaited
         if (open.Exists(activity => activity is AwaitingUsualWrites)) return "the writes that the operator usually makes at its start";
         if (open.Exists(activity => activity is Calling { IsCheck: true })) return "the check to end";
         if (run.IsComputing) return "the operator to stop using a processor";
+        if (run.ResyncStart is not null) return $"the restarted operator to repair the damage; see {patience}";
         if (run.Trial is not null && reaching?.WrongObject is { } wrong) return $"the operator to repair {wrong}; see {patience}";
         if (reaching?.State is not null) return $"the state to stay the same; see {patience}";
         if (open.Exists(activity => activity is Settling or LearningStart)) return "the cluster to come to rest";

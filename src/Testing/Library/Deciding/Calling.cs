@@ -55,7 +55,7 @@ internal sealed class Answering(RunState run, ScenarioCall call) : Activity
 internal sealed class Pausing(RunState run) : Activity
 {
     private State? _state;
-    private bool _awaitsFault;
+    private bool _awaitsFault, _resyncs;
 
     public override bool Interrupts => _awaitsFault && run.AwaitsNextStep;
 
@@ -71,11 +71,15 @@ internal sealed class Pausing(RunState run) : Activity
                 return new ReadSequence();
             case Reaching reached:
                 (_state, run.FailedPause) = (reached.State, reached.Failure);
+                _resyncs = !reached.IsRight && run.MayResync && run.Trial!.WrongAt == run.Pauses.Count;
                 return reached.Failure is null ? new ReadSequence() : null;
             case SequenceRead read:
                 run.LastPause = new(read.Sequence, _state);
                 run.Pauses.Add(run.Trial is null || run.Seen.HasFired ? run.LastPause : new(read.Sequence, null));
-                return null;
+                return _resyncs ? new Resyncing(run, run.Experiment.Pauses[run.Pauses.Count - 1], isEnd: false) : null;
+            case Resyncing:
+                // The later steps would no longer show what the fault does.
+                return new Finish(null, null);
             default:
                 return new Reaching(run, run.Experiment.Pauses.ElementAtOrDefault(run.Pauses.Count), isEnd: false);
         }

@@ -22,6 +22,8 @@ internal sealed class Reaching(RunState run, Expectation? expected, bool isEnd) 
 
     public Failure? Failure { get; private set; }
 
+    public bool IsRight => _isExpected && Failure is null;
+
     /// <summary>The first object that is not as expected, or null.</summary>
     public ObjectName? WrongObject { get; private set; }
 
@@ -96,7 +98,8 @@ internal sealed class Reaching(RunState run, Expectation? expected, bool isEnd) 
             _unchanged = TimeSpan.Zero;
         }
 
-        var awaitsTimers = run.Experiment.IsConfirming && (_lingers || !_isExpected) && run.Seen.Elapsed - _begun < Options.Horizon;
+        var awaitsTimers = run is { Experiment.IsConfirming: true, ResyncStart: null } && (_lingers || !_isExpected)
+            && run.Seen.Elapsed - _begun < Options.Horizon;
         _isOutOfPatience = _unchanged >= Options.Patience && !awaitsTimers;
         return _isOutOfPatience ? Check() : Settle();
     }

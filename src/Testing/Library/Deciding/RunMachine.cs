@@ -49,6 +49,8 @@ internal sealed class RunMachine
 /// <summary>The whole run: the operator starts, the scenario runs, and the cluster reaches its final state.</summary>
 internal sealed class Running(RunState run) : Activity
 {
+    private Finish? _wrongEnd;
+
     public override IStep? Next(IStep? last) => last switch
     {
         null => new Starting(run),
@@ -59,9 +61,17 @@ internal sealed class Running(RunState run) : Activity
         Calling { Problem: { } problem } => new Finish(null, run.FailedPause ?? new FailedScenario(problem)),
         Calling when run.Trial is { Handling: Handling.Rewind } trial => new Rewinding(run, trial),
         Calling or Rewinding => new Reaching(run, run.Experiment.Expected, isEnd: true),
+        Reaching { IsRight: false } end when run.MayResync => Resync(end),
         Reaching end => new Finish(end.State, end.Failure),
+        Resyncing => _wrongEnd,
         _ => null,
     };
+
+    private Resyncing Resync(Reaching end)
+    {
+        _wrongEnd = new Finish(end.State, end.Failure);
+        return new(run, run.Experiment.Expected, isEnd: true);
+    }
 
     private Calling Play(long sequence)
     {

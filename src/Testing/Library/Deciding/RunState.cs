@@ -103,6 +103,15 @@ internal sealed class RunState(Experiment experiment, Trial? trial, long start, 
     /// <summary>Whether the run only waits from now on, so that another can have its share of the processors.</summary>
     public bool IsIdle { get; set; }
 
+    /// <summary>Whether a wrong state is followed by <see cref="Resyncing"/>.</summary>
+    public bool MayResync => experiment.IsConfirming && trial is not null && Seen.HasFired;
+
+    /// <summary>The sequence number of the last write before that restart, or null.</summary>
+    public long? ResyncStart { get; set; }
+
+    /// <inheritdoc cref="Outcome.Heals"/>
+    public bool? Heals { get; set; }
+
     public bool IsComputing => _computingSince is not null && !AlwaysComputes;
 
     public void ForgetComputing() => _computingSince = null;

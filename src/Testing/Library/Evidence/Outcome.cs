@@ -59,6 +59,9 @@ internal sealed record Outcome(string User, bool Fired, State? State, Failure? F
     /// <summary>Whether the fault has dropped the response to <see cref="Hit"/>, so the operator took that write for a failure.</summary>
     public bool HasLostResponse { get; init; }
 
+    /// <summary>Whether a restart of the operator has repaired the run's failure. Null if that was not tried.</summary>
+    public bool? Heals { get; init; }
+
     /// <summary>Empty for a run with a fault in which all went well.</summary>
     public RunRecord Record { get; init; } = RunRecord.Empty;
 

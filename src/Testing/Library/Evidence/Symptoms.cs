@@ -84,7 +84,7 @@ internal sealed partial class Symptoms(IEnumerable<string> names, IEnumerable<st
 
         IEnumerable<string> OfField(string path, string damage)
         {
-            var parts = Index().Replace(path, "[]").Split('.', 2).Select((part, index) => index == 0 ? part : WithoutNames(part));
+            var parts = KeptValues.WithoutIndexes(path).Split('.', 2).Select((part, index) => index == 0 ? part : WithoutNames(part));
             return [$"{subject}: {string.Join('.', parts)} {damage}"];
         }
     }
@@ -128,7 +128,4 @@ internal sealed partial class Symptoms(IEnumerable<string> names, IEnumerable<st
 
     [GeneratedRegex(@"[A-Za-z]*\d[A-Za-z0-9.]*")]
     private static partial Regex WordWithDigit();
-
-    [GeneratedRegex(@"\[\d+\]")]
-    private static partial Regex Index();
 }

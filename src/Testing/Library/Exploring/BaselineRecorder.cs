@@ -6,56 +6,96 @@ using MiniKube.Testing.Runs;
 
 namespace MiniKube.Testing.Exploring;
 
-/// <summary>Runs the scenario twice without faults, and learns what differs anyway.</summary>
+/// <summary>Runs the scenario without faults, and learns what differs anyway.</summary>
 internal sealed class BaselineRecorder(RunPool pool)
 {
-    /// <summary>How often the two runs are made, each time with more names masked.</summary>
+    /// <summary>How often the first two runs are made, each time with more names masked.</summary>
     private const int MaxRounds = 3;
 
-    /// <exception cref="SearchException">A run fails, or the operator changes nothing.</exception>
-    public async Task<Baseline> RecordAsync(ExploreOptions options, CancellationToken cancellationToken)
-    {
-        var baseline = await RunTwiceAsync(new Experiment(options), cancellationToken);
-        for (var round = 1; baseline.Reference.Failure is null; round++)
-        {
-            var (experiment, first, second) = baseline;
-            var names = RandomNamesIn(first, second).Except(experiment.RandomNames).ToList();
-            if (names.Count == 0 || round == MaxRounds)
-                return baseline with { Experiment = experiment.LearnNoise(second).LearnTiming(second) };
+    /// <summary>How many further runs there are if the first two show signs of a race, and if the user asks for these runs by name.
+    /// </summary>
+    private const int RunsToTellRace = 2, RunsToRepeatRace = 6;
 
-            baseline = await RunTwiceAsync(experiment with { RandomNames = [.. experiment.RandomNames, .. names] }, cancellationToken);
+    /// <summary>Makes the first two runs, which show the faults.</summary>
+    /// <exception cref="SearchException">A run fails, or the operator changes nothing.</exception>
+    public Task<Baseline> BeginAsync(ExploreOptions options, CancellationToken cancellationToken) =>
+        RunTwiceAsync(new Experiment(options), cancellationToken);
+
+    /// <summary>Makes as many more runs as it takes to tell random names and values from a race.</summary>
+    /// <inheritdoc cref="BeginAsync" path="/exception"/>
+    public async Task<Baseline> CompleteAsync(Baseline baseline, CancellationToken cancellationToken)
+    {
+        for (var round = 1; round < MaxRounds && baseline.Reference.Failure is null; round++)
+        {
+            var known = baseline.Experiment.RandomNames;
+            if (RandomNamesIn(baseline.Reference, baseline.Second).Except(known).ToList() is not [_, ..] names) break;
+            baseline = await RunTwiceAsync(baseline.Experiment with { RandomNames = [.. known, .. names] }, cancellationToken);
         }
 
-        return baseline;
+        if (baseline.Reference.Failure is not null) return baseline;
+
+        var isRepeat = baseline.Experiment.Options.Selectors.Contains(FaultChoice.WithoutFaults);
+        if (isRepeat || baseline.Race is not null)
+            baseline = await RunMoreAsync(baseline, isRepeat ? RunsToRepeatRace : RunsToTellRace, cancellationToken);
+
+        var experiment = baseline.Runs.Aggregate(baseline.Experiment, (known, run) => known.LearnNoise(run));
+        return baseline with { Experiment = experiment.Tolerate(baseline.Race).LearnTiming(baseline.Second) };
     }
 
-    private async Task<Baseline> RunTwiceAsync(Experiment experiment, CancellationToken cancellationToken)
+    /// <summary>A refused write changes no state, so an upgrade must not end as soon as its state is as expected.</summary>
+    private static Experiment ForLaterRuns(Experiment experiment) =>
+        experiment.Options.UpgradeStep is null ? experiment : experiment with { Expected = null };
+
+    private async Task<Baseline> RunTwiceAsync(Experiment known, CancellationToken cancellationToken)
     {
-        var first = await RunAsync(1, experiment with { Expected = null, Pauses = [], Watches = null }, cancellationToken);
+        var experiment = known with { Expected = null, Pauses = [], Watches = null };
+        var runs = experiment.Options.Parallelism > 1
+            ? await pool.RunAllAsync(SearchPhase.Recording, experiment, new Trial?[2], null, cancellationToken)
+            : [await pool.RecordAsync(1, experiment, cancellationToken)];
+        var first = Checked(runs[0], experiment.Options);
         if (first.Failure is null)
         {
-            if (!first.Writes.Any(write => first.IsOfOperator(write) && write.Changed))
+            if (!runs.Any(run => run.Writes.Any(write => run.IsOfOperator(write) && write.Changed)))
                 throw first.Error("The operator changes nothing during the scenario, so there is no point for a fault.");
             experiment = experiment.Expect(first);
         }
 
-        // A refused write changes no state, so an upgrade must not end as soon as its state is as expected.
-        var again = experiment.Options.UpgradeStep is null ? experiment : experiment with { Expected = null };
-        var second = await RunAsync(2, again, cancellationToken);
-        if (first.Failure?.Kind != second.Failure?.Kind)
+        var second = runs.ElementAtOrDefault(1) ?? await pool.RecordAsync(2, ForLaterRuns(experiment), cancellationToken);
+        if (first.Failure?.Kind != Checked(second, experiment.Options).Failure?.Kind)
             throw FailsWithoutFaults(first.Failure is null ? second : first, experiment.Options);
 
         var reference = first with { UncalledAnswers = [.. first.UncalledAnswers.Intersect(second.UncalledAnswers)] };
-        return new Baseline(experiment with { Symptoms = Symptoms.Of(first) }, reference, second);
+        return new Baseline(experiment with { Symptoms = Symptoms.Of(first) }, reference, second)
+        {
+            Race = first.Failure is null ? Race.Among([first, second], experiment) : null,
+        };
     }
 
-    private async Task<Outcome> RunAsync(int number, Experiment experiment, CancellationToken cancellationToken)
+    /// <summary>The run that most others resemble becomes the reference, because the first may have lost the race.</summary>
+    private async Task<Baseline> RunMoreAsync(Baseline baseline, int count, CancellationToken cancellationToken)
     {
-        var run = await pool.RecordAsync(number, experiment, cancellationToken);
+        var (experiment, first, _) = baseline;
+        var more = await pool.RunAllAsync(SearchPhase.Controlling, ForLaterRuns(experiment), new Trial?[count], null, cancellationToken);
+        if (Array.Find(more, run => run.Failure is not null) is { } failed) throw FailsWithoutFaults(failed, experiment.Options);
 
-        // If it is the upgrade that fails, that is a finding. A check may just be wrong, because it has not run before the upgrade.
-        var isOfUpgrade = run.Pauses.Count >= experiment.Options.UpgradeStep && run.Failure is not FailedCheck;
-        return run.Failure is null || isOfUpgrade ? run : throw FailsWithoutFaults(run, experiment.Options);
+        List<Outcome> runs = [.. baseline.Runs, .. more];
+        var typical = runs.MaxBy(run => (runs.Count(other => AreAlike(run, other)), run.State!.Objects.Count))!;
+        var second = runs.Where(run => !ReferenceEquals(run, typical)).MaxBy(run => AreAlike(typical, run))!;
+
+        // Only the first two runs have learned these.
+        var reference = typical with { Watched = first.Watched, Grants = first.Grants, Keys = first.Keys };
+        var expecting = experiment.Expect(reference);
+        return new Baseline(expecting, reference, second) { Runs = runs, Race = Race.Among(runs, expecting) };
+
+        bool AreAlike(Outcome run, Outcome other) => Race.Among([other], experiment.Expect(run)) is null;
+    }
+
+    /// <summary>If it is the upgrade that fails, that is a finding. A check may just be wrong, because it has not run before the upgrade.
+    /// </summary>
+    private static Outcome Checked(Outcome run, ExploreOptions options)
+    {
+        var isOfUpgrade = run.Pauses.Count >= options.UpgradeStep && run.Failure is not FailedCheck;
+        return run.Failure is null || isOfUpgrade ? run : throw FailsWithoutFaults(run, options);
     }
 
     private static IEnumerable<string> RandomNamesIn(Outcome first, Outcome second)

@@ -23,7 +23,8 @@ internal sealed class Confirmation(RunPool pool)
         return
         [
             .. groups.Zip(confirmed).Where(pair => pair.Second is not null).GroupBy(pair => experiment.GroupOf(pair.Second!.Outcome!))
-                .Select(same => builder.Build(same.SelectMany(pair => pair.First), same.First().Second!, isConfirmed: true)),
+                .Select(same => builder.Build(same.SelectMany(pair => pair.First), same.First().Second!, isConfirmed: true))
+                .OrderBy(finding => finding.Heals),
         ];
     }
 
@@ -48,7 +49,7 @@ internal sealed class Confirmation(RunPool pool)
         {
             var runs = Enumerable.Range(0, groups.Count).Where(i => !isSettled[i])
                 .SelectMany(i => ToRepeat(groups[i], attempt).Select(run => (Group: i, Run: run))).ToList();
-            List<Trial?> trials = [.. runs.Select(pair => pair.Run.Trial)];
+            List<Trial?> trials = [.. runs.Select(pair => ForRepeat(pair.Run, experiment))];
             if (attempt == 0 && runs.Count > 0 && experiment.Options.Horizon > TimeSpan.Zero) trials.Add(null);
             var outcomes = await pool.RunAllAsync(SearchPhase.Confirming, patient, trials, null, cancellationToken);
             if (trials is [.., null]) patient = WithLaterStates(patient, outcomes[^1]);
@@ -59,7 +60,11 @@ internal sealed class Confirmation(RunPool pool)
 
                 // Known damage does not confirm the rest of the first run's damage.
                 if (patient.IsAccepted(run.Trial, again)) continue;
-                (confirmed[i], isSettled[i]) = (run with { Outcome = again }, second.Resembles(first));
+
+                // A repetition that restarts the operator between two steps ends there, so the first run has more to show.
+                isSettled[i] = second.Resembles(first);
+                var isCutShort = again is { State: null, Failure: null };
+                confirmed[i] = run with { Outcome = isCutShort && isSettled[i] ? run.Outcome! with { Heals = again.Heals } : again };
             }
         }
 
@@ -70,6 +75,9 @@ internal sealed class Confirmation(RunPool pool)
     /// that failed by chance.</summary>
     internal static IEnumerable<T> ToRepeat<T>(List<T> group, int round) =>
         round == MaxConfirmations - 1 && group.Count > round ? group.Skip(round) : [group[round % group.Count]];
+
+    private static Trial ForRepeat(Attempt run, Experiment experiment) =>
+        run.Trial with { WrongAt = (experiment.FailureOf(run.Outcome!) as WrongState)?.Step };
 
     private static Experiment WithLaterStates(Experiment settings, Outcome control) => settings with
     {

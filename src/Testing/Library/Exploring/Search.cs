@@ -47,9 +47,12 @@ internal sealed class Search
     {
         var options = LimitParallelism(_options);
 
-        // 1. Run the scenario twice without faults, to learn what a right run looks like.
-        var baseline = await new BaselineRecorder(_pool).RecordAsync(options, cancellationToken);
-        _state = new SearchState(baseline.Experiment, baseline.Reference, UpgradeVerdict.Of(baseline));
+        // 1. Run the scenario without faults, to learn what a right run looks like. A wrong choice of faults is refused after two runs.
+        var recorder = new BaselineRecorder(_pool);
+        var baseline = await recorder.BeginAsync(options, cancellationToken);
+        if (baseline is { Reference.Failure: null, Race: null }) _ = SearchPlan.For(baseline, options);
+        if (!options.OnlyLists) baseline = await recorder.CompleteAsync(baseline, cancellationToken);
+        _state = SearchState.Of(baseline);
         if (baseline.Reference.Failure is not null)
         {
             // The upgrade breaks the cluster by itself, so there is no state to compare other runs with.
@@ -57,18 +60,19 @@ internal sealed class Search
             return Result;
         }
 
-        baseline.RequireAlike();
+        if (!options.OnlyLists) baseline.RequireAlike();
 
         // 2. Plan faults at the writes and reads of those runs.
         var plan = SearchPlan.For(baseline, options);
         _state = _state with { Attempts = plan.Attempts, NotApplied = plan.NotApplied };
         foreach (var notice in plan.Notices)
             _listener.Notice?.Invoke(notice);
+        if (options.OnlyLists) return Result;
 
         // 3. Run the scenario once with each fault. A run that ends differently is a suspect.
         _state = await new TrialRunner(_pool, _listener).RunAllAsync(_state, latest => _state = latest, cancellationToken);
 
-        // 4. If there are suspects, run without faults again. What differs there too is noise.
+        // 4. If there are suspects, run without faults again. What differs there too is noise, or a race.
         if (_state.Suspects.Count > 0)
         {
             var noFaults = new Trial?[Controls];
@@ -76,7 +80,7 @@ internal sealed class Search
             _state = _state.WithControls(controls);
         }
 
-        // 5. Repeat the remaining suspects with more patience. Those that fail again are the findings.
+        // 5. Repeat the remaining suspects with more patience, and then restart the operator. Those that fail again are the findings.
         var findings = await new Confirmation(_pool).RunAsync(_state.Experiment, _state.Suspects, cancellationToken);
         _state = _state with { Confirmed = findings };
         return Result;

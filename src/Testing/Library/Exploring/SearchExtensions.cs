@@ -18,7 +18,7 @@ public static class SearchExtensions
     /// <param name="options">The operator's user, a check, what to ignore, and how long to wait.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
     /// <returns>The findings. Call <see cref="ExploreResult.ThrowIfFound"/> to fail the test if there are any.</returns>
-    /// <exception cref="TestClusterException">Without faults, the scenario fails or ends differently each time, or the operator does not
+    /// <exception cref="TestClusterException">Without faults, the scenario fails or makes other objects each time, or the operator does not
     /// start or never writes. Or no fault has fired.</exception>
     public static Task<ExploreResult> ExploreAsync(this TestCluster cluster, TestOperator testOperator,
         Func<TestCluster, CancellationToken, Task> scenario, ExploreOptions? options = null, CancellationToken cancellationToken = default)

@@ -16,7 +16,7 @@ public sealed class ExploreResult
     {
     }
 
-    /// <summary>One for each way in which runs have gone wrong.</summary>
+    /// <summary>One for each way in which runs have gone wrong. Those that a restart repairs come last.</summary>
     public IReadOnlyList<Finding> Findings { get; internal init; } = [];
 
     /// <summary>The names of the faults that were tried, each in a run of its own.</summary>
@@ -61,7 +61,7 @@ public sealed class ExploreResult
     /// <summary>The writes of the <see cref="GoodRun"/>.</summary>
     internal IReadOnlyList<StepRecord> Steps { get; init; } = [];
 
-    /// <summary>One for each fault that was planned, and one for an upgrade without faults.</summary>
+    /// <summary>One for each fault that was planned, and one each for an upgrade and a race without faults.</summary>
     internal IReadOnlyList<FaultResult> Results { get; init; } = [];
 
     /// <summary>The run without faults with which the others were compared.</summary>
@@ -77,9 +77,11 @@ public sealed class ExploreResult
     /// <summary>Returns the report.</summary>
     public override string ToString()
     {
-        var upgrade = Results is [{ Name: FaultChoice.Upgrade }, ..] ? "the upgrade and in " : "";
+        var besides = Results is [{ Name: FaultChoice.Upgrade }, ..] ? "the upgrade and in "
+            : Results is [{ Name: FaultChoice.WithoutFaults }, ..] ? "the runs without faults and in "
+            : "";
         var text = new StringBuilder(Suspects is null
-            ? $"{Report.Count(Findings.Count, "finding")} in {upgrade}{Report.Count(Faults.Count, "run")} with a fault.\n"
+            ? $"{Report.Count(Findings.Count, "finding")} in {besides}{Report.Count(Faults.Count, "run")} with a fault.\n"
             : $"The search did not finish. It has {Report.Count(Suspects.Count, "suspect")} in {Report.Count(Faults.Count, "run")} with a "
                 + $"fault, and {Report.Count(Results.Count(result => result.Verdict == Verdict.NotRun), "run")} to go.\n");
         for (var i = 0; i < Findings.Count; i++) text.Append("\nFinding ").Append(i + 1).Append(": ").Append(Findings[i]).Append('\n');

@@ -17,7 +17,11 @@ public sealed class Finding
     /// <summary>The differences, one on each line; the message of the exception; or who keeps writing what.</summary>
     public string Problem { get; }
 
-    /// <summary>The names of the faults that lead to it. Each is a value for <see cref="ExploreOptions.Only"/>.</summary>
+    /// <summary>Whether a restart of the operator has repaired the damage. A periodic resync may do the same, so this is milder.</summary>
+    public bool Heals { get; internal init; }
+
+    /// <summary>The names of the faults that lead to it, or <c>without faults</c>. Each is a value for <see cref="ExploreOptions.Only"/>.
+    /// </summary>
     public IReadOnlyList<string> Faults { get; }
 
     /// <summary>The writes of the operator and the scenario around the fault, the oldest first.</summary>
@@ -33,7 +37,7 @@ public sealed class Finding
     /// for an upgrade without faults.</summary>
     internal RunRecord BadRun { get; init; } = RunRecord.Empty;
 
-    /// <summary>For a different state, how long it has lasted and what that means. Otherwise empty.</summary>
+    /// <summary>How long the damage has lasted, what a restart does about it, and what to try. It may be empty.</summary>
     internal string Note { get; init; } = "";
 
     internal Wording Wording { get; init; } = Wording.CSharp;

@@ -27,16 +27,50 @@ internal sealed class FindingBuilder(Experiment experiment)
         {
             BadRun = outcome.Record,
             Symptoms = [.. group.Append(shown).SelectMany(run => experiment.SymptomsOf(run.Trial, run.Outcome!)).Distinct()],
-            Note = isConfirmed && failure is WrongState ? HowLongItLasted() : failure.Advice(Options.Wording),
+            Note = string.Join('\n', NotesOn(failure, outcome.Heals, isConfirmed).Where(note => note is not "")),
+            Heals = outcome.Heals == true,
             Wording = Options.Wording,
             Accepts = Options.Accepts,
         };
     }
 
-    private string HowLongItLasted()
+    /// <param name="races">There is at least one.</param>
+    public Finding Build(IReadOnlyList<Race> races)
     {
-        var seconds = Math.Max(Options.ConfirmingPatience.TotalSeconds, Options.Horizon.TotalSeconds);
-        return FormattableString.Invariant($"The difference lasted at least {seconds:0.#} s. ")
-            + $"If the operator repairs it on a longer timer, raise {Options.Wording.Option(nameof(Options.Patience))}.";
+        var run = races[0].Run;
+        var failures = races.SelectMany(race => race.Failures).ToList();
+        var damage = experiment.Symptoms.Describe(new WrongState([.. failures.SelectMany(f => f.Differences).Select(WithoutDirection)]));
+        var problem = string.Join('\n', failures.Select(failure => failure.Problem));
+        var ignore = Options.Wording.Option(nameof(Options.Ignore));
+        return new(FindingKind.Race, problem, [FaultChoice.WithoutFaults], Excerpts.OfWrites(run), Excerpts.OfLog(run.Record))
+        {
+            BadRun = run.Record,
+            Symptoms = [.. damage.Distinct().Select(line => new Symptom(FaultChoice.WithoutFaults, line))],
+            Note = $"{HowLongItLasted(Options.Patience)}\n"
+                + $"Otherwise this is a race: in the operator, or in a scenario that does not wait for it. If it is intended, use {ignore}.",
+            Wording = Options.Wording,
+            Accepts = Options.Accepts,
+        };
     }
+
+    /// <summary>Which side of a race is the usual one can change from search to search, and an accepted finding must cover both.</summary>
+    private static Difference WithoutDirection(Difference difference) => difference switch
+    {
+        WrongField field => field with { Actual = "", Expected = "" },
+        _ => new MissingObject(difference.Subject),
+    };
+
+    private string[] NotesOn(Failure failure, bool? heals, bool isConfirmed)
+    {
+        var waited = TimeSpan.FromTicks(Math.Max(Options.ConfirmingPatience.Ticks, Options.Horizon.Ticks));
+        return
+        [
+            isConfirmed && failure is WrongState ? HowLongItLasted(waited) : failure.Advice(Options.Wording),
+            heals is null ? "" : $"A restart of the operator {(heals.Value ? "repairs" : "does not repair")} it.",
+        ];
+    }
+
+    private string HowLongItLasted(TimeSpan time) =>
+        FormattableString.Invariant($"The difference lasted at least {time.TotalSeconds:0.#} s. ")
+        + $"If the operator repairs it on a longer timer, raise {Options.Wording.Option(nameof(Options.Patience))}.";
 }

@@ -1,7 +1,6 @@
 using MiniKube.Testing.Evidence;
 using MiniKube.Testing.Planning;
 using MiniKube.Testing.Reporting;
-using MiniKube.Testing.Runs;
 
 namespace MiniKube.Testing.Findings;
 
@@ -15,7 +14,8 @@ internal sealed class ResultBuilder(SearchState state, SecretValues secrets)
         var (experiment, reference, upgrade) = state;
         var builder = new FindingBuilder(experiment);
         var suspects = state.Confirmed is null ? builder.Unconfirmed(state.Suspects) : [];
-        List<Finding> confirmed = [.. new[] { upgrade.Finding }.OfType<Finding>(), .. state.Confirmed ?? []];
+        var race = state.Races.Count > 0 && !Options.OnlyLists ? builder.Build(state.Races) : null;
+        List<Finding> confirmed = [.. new[] { upgrade.Finding, race }.OfType<Finding>(), .. state.Confirmed ?? []];
         var findings = confirmed.FindAll(finding => !finding.IsAccepted);
         List<Finding> accepted = [.. confirmed.Except(findings), .. builder.Unconfirmed(state.Attempts.Where(state.IsAccepted))];
 
@@ -23,6 +23,8 @@ internal sealed class ResultBuilder(SearchState state, SecretValues secrets)
         var fired = state.Attempts.Where(attempt => attempt.Outcome?.Fired == true).Select(attempt => attempt.Trial.Kind).Distinct();
         List<FaultResult> ofUpgrade =
             Options.UpgradeStep is null ? [] : [new(FaultChoice.Upgrade, upgrade.Verdict, reference.Duration, upgrade.Finding)];
+        List<FaultResult> ofRace = race is null ? []
+            : [new(FaultChoice.WithoutFaults, race.IsAccepted ? Verdict.Accepted : Verdict.Failed, reference.Duration, race)];
         var steps = StepRecord.Of(reference, Options.StepNames);
         var usedPermissions = state.Attempts.SelectMany(attempt => attempt.Outcome?.UsedPermissions ?? []).Union(reference.UsedPermissions);
         return new ExploreResult
@@ -31,7 +33,7 @@ internal sealed class ResultBuilder(SearchState state, SecretValues secrets)
             Accepted = accepted,
             FiredKinds = [.. fired, .. ofUpgrade.Select(result => result.Name)],
             Suspects = state.Confirmed is null ? suspects : null,
-            Results = [.. ofUpgrade, .. results],
+            Results = [.. ofUpgrade, .. ofRace, .. results],
             Faults = [.. results.Where(result => result.Verdict != Verdict.NotRun).Select(result => result.Name)],
             NotFired = [.. results.Where(result => result.Verdict == Verdict.NotFired).Select(result => result.Name)],
             Unconfirmed = [.. results.Where(result => result.Verdict == Verdict.Unconfirmed).Select(result => result.Name)],
@@ -72,7 +74,7 @@ internal sealed class ResultBuilder(SearchState state, SecretValues secrets)
             .Select(attempt => ($"with \"{attempt.Trial.Name}\"", attempt.Outcome!));
         return
         [
-            .. Warnings.OfRemarks(runs.Prepend((Runner.WithoutFaults, state.Reference))),
+            .. Warnings.OfRemarks(runs.Prepend((FaultChoice.WithoutFaults, state.Reference))),
             .. Warnings.OfGoodRun(state.Reference, steps, Options),
             .. state.Upgrade.SeenOnce.Select(change => $"In one of the two upgrades without faults, {change}"),
             .. Warnings.OfSecrets(shown.Select(finding => finding.BadRun).Append(state.Reference.Record), secrets),

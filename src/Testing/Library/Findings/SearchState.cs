@@ -17,6 +17,9 @@ internal sealed record SearchState(Experiment Experiment, Outcome Reference, Upg
     /// <summary>The further runs without faults, which tell a difference from noise.</summary>
     public IReadOnlyList<Outcome> Controls { get; private init; } = [];
 
+    /// <summary>What the runs without faults have shown apart from noise: at the beginning, and in the <see cref="Controls"/>.</summary>
+    public IReadOnlyList<Race> Races { get; private init; } = [];
+
     /// <summary>Null until the search has ended. Until then, runs that have failed are only suspects.</summary>
     public IReadOnlyList<Finding>? Confirmed { get; init; }
 
@@ -28,12 +31,21 @@ internal sealed record SearchState(Experiment Experiment, Outcome Reference, Upg
 
     public IEnumerable<string> FailuresWithoutFaults => ProblemsOf(Controls).Union(FailuresBeforeFaults);
 
-    /// <summary>Learns more noise from further runs without faults.</summary>
-    public SearchState WithControls(IReadOnlyList<Outcome> controls) => this with
+    private IReadOnlyList<Outcome> FirstRuns { get; init; } = [];
+
+    public static SearchState Of(Baseline baseline) => new(baseline.Experiment, baseline.Reference, UpgradeVerdict.Of(baseline))
     {
-        Controls = controls,
-        Experiment = controls.Where(control => control.State is not null).Aggregate(Experiment, (known, run) => known.LearnNoise(run)),
+        FirstRuns = baseline.Runs,
+        Races = baseline.Race is { } race ? [race] : [],
     };
+
+    /// <summary>Learns more noise and races from further runs without faults.</summary>
+    public SearchState WithControls(IReadOnlyList<Outcome> controls)
+    {
+        var race = Race.Among([.. FirstRuns, .. controls], Experiment);
+        var learned = controls.Where(control => control.State is not null).Aggregate(Experiment, (known, run) => known.LearnNoise(run));
+        return this with { Controls = controls, Experiment = learned.Tolerate(race), Races = race is null ? Races : [.. Races, race] };
+    }
 
     /// <summary>An accepted run is not repeated. So only the runs with other faults or other damage can confirm a new finding.</summary>
     public bool IsAccepted(Attempt attempt) => attempt.Outcome is { Fired: true } outcome && Experiment.IsAccepted(attempt.Trial, outcome);

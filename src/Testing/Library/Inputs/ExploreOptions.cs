@@ -64,6 +64,9 @@ public sealed record ExploreOptions
 
     internal IEnumerable<string> Selectors => MoreOnly.Prepend(Only).OfType<string>();
 
+    /// <summary>Whether the search ends as soon as it knows its faults.</summary>
+    internal bool OnlyLists { get; init; }
+
     internal Shard? Shard { get; init; }
 
     /// <summary>The runs of an earlier search that are not repeated, by their keys.</summary>

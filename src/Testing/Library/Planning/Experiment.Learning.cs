@@ -28,6 +28,9 @@ internal sealed partial record Experiment
         UsualDisruptions = [.. UsualDisruptions.Union(run.Disruptions.Select(disruption => disruption.Key))],
     };
 
+    /// <summary>Stops comparing the objects that a race decides, so that no fault is blamed for them.</summary>
+    public Experiment Tolerate(Race? race) => race is null ? this : this with { Expected = Expected!.Without(race.Objects) };
+
     /// <summary>Learns from the second run how long a fault must last, and which writes the operator always makes at its start.</summary>
     public Experiment LearnTiming(Outcome second) => this with
     {
@@ -35,11 +38,14 @@ internal sealed partial record Experiment
         WrittenAtStart = [.. WrittenAtStart.Intersect(second.WrittenAtStart)],
     };
 
-    /// <summary>Longer than the operator's longest pause before a write, so that a fault lasts until it has reacted.</summary>
+    /// <summary>Longer than the operator's longest pause before a write, so that a fault lasts until it has reacted. A write that a
+    /// timer repeats is no reaction.</summary>
     private TimeSpan HoldPeriodOf(Outcome run)
     {
         var changes = run.Writes.Where(write => write.Changed && write.Sequence > run.ScenarioStart).ToList();
-        var pauses = changes.Zip(changes.Skip(1)).Where(pair => pair.Second.User == run.User)
+        var firsts = changes.DistinctBy(write => (write.Request, write.Content)).Select(write => write.Sequence).ToHashSet();
+        var pauses = changes.Zip(changes.Skip(1))
+            .Where(pair => pair.Second.User == run.User && (pair.Second.Content is null || firsts.Contains(pair.Second.Sequence)))
             .Select(pair => pair.Second.Time - pair.First.Time);
         var longest = pauses.DefaultIfEmpty().Max();
         return TimeSpan.FromTicks(Math.Clamp((longest * 1.5).Ticks, Options.QuietPeriod.Ticks, Options.Patience.Ticks));

@@ -6,13 +6,16 @@ internal static class FaultChoice
     /// <summary>Stands in the place of a fault's name for the run of an upgrade without faults.</summary>
     public const string Upgrade = "upgrade without faults";
 
-    /// <returns>The trials in the order of the plan. There may be none for an upgrade.</returns>
+    /// <summary>The same for the other runs without faults, in which a <see cref="Race"/> shows.</summary>
+    public const string WithoutFaults = "without faults";
+
+    /// <returns>The trials in the order of the plan. There may be none if the runs without faults are selected.</returns>
     /// <exception cref="TestClusterException">A selector leaves no fault.</exception>
     public static List<Trial> Select(List<Trial> all, ExploreOptions options)
     {
         var isUpgrade = options.UpgradeStep is not null;
         var chosen = new HashSet<Trial>(ReferenceEqualityComparer.Instance);
-        foreach (var only in options.Selectors.DefaultIfEmpty().Where(only => !(isUpgrade && only == Upgrade)))
+        foreach (var only in options.Selectors.DefaultIfEmpty().Where(only => only != WithoutFaults && !(isUpgrade && only == Upgrade)))
         {
             var matches = Named(all, only) is { } named ? [named]
                 : all.FindAll(trial => !trial.IsRedundant && trial.Matches(only ?? "*") && !options.Skip.Any(trial.Matches));

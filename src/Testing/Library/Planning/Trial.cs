@@ -44,6 +44,10 @@ internal sealed record Trial(string Name, Point Point, Handling Handling, Fault?
     /// <summary>Whether the operator sees only the second of two edits of an object.</summary>
     public bool MissesEdit { get; init; }
 
+    /// <summary>The index of the pause at which an earlier run with this fault was wrong, although its end was right. Otherwise null.
+    /// </summary>
+    public int? WrongAt { get; init; }
+
     /// <summary>The name without the digest of the write.</summary>
     public string ShortName => Name.Split(" (")[0];
 

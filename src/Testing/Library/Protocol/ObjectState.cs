@@ -41,6 +41,26 @@ internal sealed record ObjectState(string Resource, string Namespace, string Nam
     public static string IdOf(string resource, string namespaceName, string name) =>
         $"{resource} {$"{namespaceName}/{name}".TrimStart('/')}";
 
+    /// <summary>The shortest beginning of a path below which this object has no field, or null. It never ends inside a key of a map, which
+    /// may have dots.</summary>
+    public string? AbsentPartOf(string path)
+    {
+        var isInBrackets = false;
+        for (var end = 1; end < path.Length; end++)
+        {
+            var isBoundary = !isInBrackets && path[end] is '.' or '[';
+            isInBrackets = path[end] == '[' || (isInBrackets && path[end] != ']');
+            if (!isBoundary) continue;
+
+            var part = path[..end];
+            if (!Fields.Keys.Any(own => own.StartsWith(part, StringComparison.Ordinal) && own[end..] is [] or ['.' or '[', ..]))
+                return part;
+            if (part.Split('.')[^1] is "labels" or "annotations" or "data") break;
+        }
+
+        return null;
+    }
+
     /// <summary>Whether a field records a phase that is over, and that the other object never entered. A late operator may skip one.
     /// </summary>
     public bool IsSkippedBy(ObjectState other, string path) => EndedPhases?.Select(type => $"status.conditions[{type}].")

@@ -19,4 +19,7 @@ public enum FindingKind
     /// <summary>An upgrade of the operator replaced or deleted objects, replaced values, changed pod templates, or had writes refused.
     /// Only <c>mk explore</c> tries upgrades.</summary>
     DisruptiveUpgrade,
+
+    /// <summary>Runs without any fault ended with other objects, words or conditions than each other.</summary>
+    Race,
 }

@@ -15,6 +15,7 @@ internal static class Report
         FindingKind.CheckFailed => "The check fails",
         FindingKind.ScenarioFailed => "The scenario fails",
         FindingKind.DisruptiveUpgrade => "The upgrade is not safe",
+        FindingKind.Race => "One run differs from the others, although none has a fault",
         _ => "The cluster never comes to rest",
     };
 

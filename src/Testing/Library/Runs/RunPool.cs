@@ -30,12 +30,12 @@ internal sealed class RunPool
     /// <summary>Performs one run, and repeats it if it has failed for a reason of ours.</summary>
     /// <param name="trial">Null for a run without faults.</param>
     public Task<Outcome> RunAsync(Experiment settings, Trial? trial, CancellationToken cancellationToken) =>
-        _repeater.RunAsync(trial is null ? $"a run {Runner.WithoutFaults}" : $"the run with \"{trial.Name}\"",
+        _repeater.RunAsync(trial is null ? $"a run {FaultChoice.WithoutFaults}" : $"the run with \"{trial.Name}\"",
             () => AttemptAsync(settings, trial, cancellationToken),
             run => !run.WasStalled ? 1 : settings.FailureOf(run) is null ? Repeater.MaxAttemptsIfPassed : Repeater.MaxAttempts,
             cancellationToken);
 
-    /// <summary>Performs one of the two runs without faults with which a search begins.</summary>
+    /// <summary>Performs one of the two runs without faults with which a search begins, if they cannot run side by side.</summary>
     /// <param name="number">1 or 2.</param>
     public async Task<Outcome> RecordAsync(int number, Experiment settings, CancellationToken cancellationToken)
     {
@@ -76,7 +76,7 @@ internal sealed class RunPool
             : (progress.Fault is null ? outcome.Failure : settings.FailureOf(outcome)) is { } failure
             ? (Verdict.Failed, failure.Kind.ToString())
             : (Verdict.Passed, "ok");
-        settings.Options.Log?.Invoke($"{progress.Fault ?? Runner.WithoutFaults}: {text}");
+        settings.Options.Log?.Invoke($"{progress.Fault ?? FaultChoice.WithoutFaults}: {text}");
         _listener.Progress?.Invoke(progress with { Verdict = verdict });
     }
 

@@ -74,6 +74,7 @@ internal sealed class RunRecorder(RunState run, TestCluster cluster, Observer ob
     private async Task<Outcome> ReadAsync(State? state, Failure? failure, bool hasFired, CancellationToken cancellationToken)
     {
         var writes = await observer.WritesAsync(run.Start, cancellationToken);
+        writes.RemoveAll(write => write.Sequence > run.ResyncStart);
         var searched = writes.FindAll(write => !(write.Sequence <= run.UpgradeStart));
 
         // A step that did not wait for the operator may rightly fail.
@@ -92,6 +93,7 @@ internal sealed class RunRecorder(RunState run, TestCluster cluster, Observer ob
             UncalledAnswers = run.Trial is null ? await supervisor.UncalledAnswersAsync(cancellationToken) : [],
             Watched = run.Watched,
             AlwaysComputes = run.AlwaysComputes,
+            Heals = run.Heals,
             DeadWebhooks = run.Trial is null ? await supervisor.ReportAsync() : [],
             Grants = run.Experiment.Expected is null ? await Permissions.GrantsAsync(cluster.Api, supervisor.User, cancellationToken) : [],
             Duration = DateTimeOffset.UtcNow - _begun,

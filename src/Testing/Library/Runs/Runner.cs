@@ -12,15 +12,13 @@ namespace MiniKube.Testing.Runs;
 /// <param name="secrets">Gets the values of each run's Secrets.</param>
 internal sealed class Runner(SearchSubject subject, SecretValues secrets, WaitNotices? waits)
 {
-    public const string WithoutFaults = "without faults";
-
     /// <param name="trial">Null for a run without faults.</param>
     /// <param name="idle">Called when the run only waits from now on, perhaps more than once.</param>
     /// <exception cref="SearchException">The user's input is at fault.</exception>
     public async Task<Outcome> RunAsync(Experiment experiment, Trial? trial, Action idle, CancellationToken cancellationToken)
     {
         var options = experiment.Options;
-        var name = trial is null ? $"The run {WithoutFaults}" : $"The run with \"{trial.Name}\"";
+        var name = trial is null ? $"The run {FaultChoice.WithoutFaults}" : $"The run with \"{trial.Name}\"";
         using var waiter = waits?.Follow(name, "its cluster to start");
 
         // 1. Copy the cluster, and prepare it for the operator.

@@ -91,15 +91,15 @@ public sealed class ExploreTests(BareCluster shared) : IClassFixture<BareCluster
     }
 
     [Fact]
-    public async Task Runs_without_faults_must_end_alike()
+    public async Task Runs_without_faults_that_each_make_another_object_cannot_be_compared()
     {
         var runs = 0;
 
         var error = await Assert.ThrowsAsync<TestClusterException>(() =>
-            ExploreAsync(Options, (client, stop) => CreateAsync(client, Interlocked.Increment(ref runs) == 1 ? "a" : "b", stop)));
+            ExploreAsync(Options, (client, stop) => CreateAsync(client, $"{(char)('a' + Interlocked.Increment(ref runs))}", stop)));
 
         Assert.StartsWith("Two runs without faults end differently.", error.Message, StringComparison.Ordinal);
-        Assert.Contains("secrets default/a is missing\n  secrets default/b should not exist", error.Message, StringComparison.Ordinal);
+        Assert.Matches("secrets default/. is missing", error.Message);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using MiniKube.Cli.Mk.Exploring.Reports;
 using MiniKube.Cli.Mk.Rehearsing;
 using MiniKube.Testing;
 using MiniKube.Testing.Evidence;
+using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Mk.Tests.Exploring;
 
@@ -30,6 +31,24 @@ public sealed class SearchGateTests : IDisposable
         Assert.False(gate.Accepts(new("error at get secrets", Missing)));
         Assert.False(gate.Accepts(new(Crash, Awkward)));
         Assert.False(gate.Accepts(new(Down, "pods a is missing")));
+    }
+
+    [Theory]
+    [InlineData(null, true, 1)]
+    [InlineData("lasting", true, 0)]
+    [InlineData("Lasting", false, 1)]
+    [InlineData("never", false, 0)]
+    public void A_finding_that_heals_can_be_left_out(string? failOn, bool heals, int exitCode)
+    {
+        var finding = new Finding(FindingKind.DifferentState, Missing, [Crash], [], []) { Heals = heals };
+        var report = new SearchReport("operator", DateTimeOffset.UnixEpoch)
+        {
+            Result = new() { Findings = [finding], Results = [new(Crash, Verdict.Failed, TimeSpan.Zero, finding)] },
+            Gate = SearchGate.Of(null, failOn),
+        };
+
+        Assert.Equal(exitCode, report.ExitCode);
+        Assert.Contains($"failures=\"{exitCode}\"", JUnitReport.Text(report), StringComparison.Ordinal);
     }
 
     [Fact]

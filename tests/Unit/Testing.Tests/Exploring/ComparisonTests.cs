@@ -30,6 +30,36 @@ public sealed class ComparisonTests
         Assert.NotEmpty(expected.DifferencesOf(With("status.ready")));
     }
 
+    [Fact]
+    public void A_part_that_is_missing_as_a_whole_takes_one_line()
+    {
+        static State With(params string[] paths) => new([new ObjectState("widgets", "", "a", paths.ToDictionary(path => path, _ => "1"))]);
+
+        var expected = With("metadata.labels.x", "metadata.labels.a.io/b", "metadata.labels.a.io/c", "status.ready", "status.urls.a",
+            "status.urls.b", "status.urls.c.d", "status.urls.e");
+        var actual = With("metadata.labels.x", "status.ready", "status.parts[a.io].size", "status.parts[a.io].type");
+
+        Assert.Equal(
+        [
+            "widgets a: metadata.labels.a.io/b is missing, expected 1", "widgets a: metadata.labels.a.io/c is missing, expected 1",
+            "widgets a: status.parts should not exist, with [a.io].size and [a.io].type",
+            "widgets a: status.urls is missing, with a, b, c.d and 1 more",
+        ], DamageLines.Of(actual.DifferencesFrom(expected, NoNoise)));
+    }
+
+    [Theory]
+    [InlineData("true false true", true)]
+    [InlineData("\"Running\" \"Pending\" \"Pending\"", true)]
+    [InlineData("\"otter\" \"heron\" \"newt\"", false)]
+    [InlineData("1 2 1", false)]
+    [InlineData("\"db-0\" \"db-1\" \"db-0\"", false)]
+    public void A_word_that_runs_repeat_shows_a_race_and_a_number_or_a_random_word_does_not(string values, bool isRace)
+    {
+        List<State> states = [.. values.Split(' ').Select(value => new State([new("widgets", "", "a", new() { ["status.x"] = value })]))];
+
+        Assert.Equal(isRace, new Choices(states).In(states[1], new Expectation(states[0]), countsObjects: true).Any());
+    }
+
     [Theory]
     [InlineData("a hunter\"2, b", "a <secret>, b")]
     [InlineData("hunter\\\"2 hunter%222 aHVudGVyIjI=", "<secret> <secret> <secret>")]

@@ -222,6 +222,29 @@ public sealed class RunMachineTests
             +1s, rest 2 => Finish b
             """);
 
+    [Theory]
+    [InlineData("a", true)]
+    [InlineData("b", false)]
+    public void A_confirming_run_that_ends_wrong_restarts_the_operator_and_keeps_its_wrong_state(string resynced, bool heals)
+    {
+        var confirming = Later with { IsConfirming = true, Options = Options with { Patience = Options.QuietPeriod } };
+        var trial = new Trial("fault", Point, Handling.Release, Fault: null);
+
+        var run = Begun(confirming with { HoldPeriod = TimeSpan.Zero }, trial).Play($"""
+            fired, ended => AwaitRest 1s
+            rest 2 => ReadObjects
+            objects b => ReadSequence
+            sequence 2 => StopOperator
+            down, done => StartOperator
+            done =>
+            ready => AwaitRest 1s
+            rest 3 => ReadObjects
+            objects {resynced} => Finish b
+            """).Run;
+
+        Assert.Equal((heals, 2), (run.Heals, run.ResyncStart));
+    }
+
     [Fact]
     public void The_fault_of_an_upgrade_counts_only_the_writes_of_the_new_operator() => Assert.Equal(7, Begun(Later).Play("""
         upgrade => StopOperator

@@ -13,12 +13,14 @@ internal static class JUnitReport
 
     public static string Text(SearchReport report)
     {
-        List<string> cases = [.. report.Result.Results.Select(result => Case(report, result.Name, result.Duration, Outcome(result)))];
+        var results = report.Result.Results;
+        List<string> cases = [.. results.Select(result => Case(report, result.Name, result.Duration, Outcome(result, report)))];
         if (report.Error is { } error)
             cases.Insert(0, Case(report, "the search", report.Duration, Problem("error", "SearchFailed", error.Split('\n')[0], error)));
-        var totals = $"tests=\"{cases.Count}\" failures=\"{report.Count(Verdict.Failed)}\" errors=\"{(report.Error is null ? 0 : 1)}\" "
+        var failures = results.Count(report.Fails);
+        var totals = $"tests=\"{cases.Count}\" failures=\"{failures}\" errors=\"{(report.Error is null ? 0 : 1)}\" "
             + $"time=\"{report.Duration.TotalSeconds:F3}\"";
-        var skipped = report.Result.Results.Count - report.Count(Verdict.Passed) - report.Count(Verdict.Failed);
+        var skipped = results.Count - report.Count(Verdict.Passed) - failures;
         var output = report.Notices.Concat(!report.HasResult ? report.FailedRun.Log
             : [report.Result.ToString(), "", "The operator's log without faults:", .. report.Result.GoodRun.Log.Take(MaxLogLines)]);
         return $"""
@@ -38,10 +40,12 @@ internal static class JUnitReport
         $"    <testcase classname=\"{Markup(report.Program)}\" name=\"{Markup(name)}\" time=\"{duration.TotalSeconds:F3}\">"
         + $"{outcome}</testcase>";
 
-    private static string Outcome(FaultResult result) => result switch
+    private static string Outcome(FaultResult result, SearchReport report) => result switch
     {
         { Verdict: Verdict.Suspect or Verdict.Accepted, Finding: { } suspect } =>
             $"<skipped message=\"{SearchReport.Describe(result.Verdict)}\">{Markup(suspect.ToString())}</skipped>",
+        { Finding: { } mild } when !report.Fails(result) =>
+            $"<skipped message=\"failed, and is left out by --fail-on\">{Markup(mild.ToString())}</skipped>",
         { Finding: { } finding } => Problem("failure", $"{finding.Kind}", finding.Problem.Split('\n')[0], finding.ToString()),
         { Verdict: Verdict.Passed } => "",
         _ => $"<skipped message=\"{SearchReport.Describe(result.Verdict)}\"/>",

@@ -5,13 +5,17 @@ using static MiniKube.Cli.Mk.Exploring.Reports.UserText;
 namespace MiniKube.Cli.Mk.Exploring.Reports;
 
 /// <summary>The part of the page that shows the good and the bad run of a finding.</summary>
-internal sealed class RunsTable(RunComparison runs, int number)
+internal sealed class RunsTable(RunComparison runs, int number, bool isRace = false)
 {
+    public string InGoodRun => isRace ? "in a usual run" : "without faults";
+
+    public string InBadRun => isRace ? "in the other run" : "with the fault";
+
     public string Text() => $"""
         <p>{Summary()}</p>
         <p class="quiet">A shaded write does something that the other run does not. Open a write to see its fields.</p>
         {(runs.Rows.Any(row => row.IsOfKubernetes) ? Switch : "")}
-        <table class="runs"><thead><tr><th>Without faults<th>With the fault</thead>
+        <table class="runs"><thead><tr><th>{Capitalized(InGoodRun)}<th>{Capitalized(InBadRun)}</thead>
         {string.Concat(runs.Rows.Select(Row))}</table>
         """;
 
@@ -29,11 +33,13 @@ internal sealed class RunsTable(RunComparison runs, int number)
 
     private string Summary() => runs.Parting switch
     {
-        { Good.Unmatched.Count: > 0, Bad.Unmatched.Count: > 0 } row => $"{PartAt(row.Bad)}, which makes another change with the fault.",
-        { Good.Unmatched.Count: > 0 } row => $"{PartAt(row.Good)}. With the fault, this change is missing.",
-        { Bad: { } write } => $"{PartAt(write)}. This change is made only with the fault.",
+        { Good.Unmatched.Count: > 0, Bad.Unmatched.Count: > 0 } row => $"{PartAt(row.Bad)}, which makes another change {InBadRun}.",
+        { Good.Unmatched.Count: > 0 } row => $"{PartAt(row.Good)}. {Capitalized(InBadRun)}, this change is missing.",
+        { Bad: { } write } => $"{PartAt(write)}. This change is made only {InBadRun}.",
         _ => "The operator and the scenario make the same changes in both runs. Look at their order, and at the refused writes.",
     };
+
+    private static string Capitalized(string text) => char.ToUpperInvariant(text[0]) + text[1..];
 
     private string PartAt(ComparedWrite write) =>
         $"The runs part at <a href=\"#parting-{number}\"><code>{Markup(write.Write.Text)}</code></a>";

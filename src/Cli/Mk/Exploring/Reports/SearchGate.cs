@@ -3,6 +3,15 @@ using MiniKube.Testing.Evidence;
 
 namespace MiniKube.Cli.Mk.Exploring.Reports;
 
+/// <summary>The values of <c>--fail-on</c>: the mildest class of findings that fails a search.</summary>
+internal enum FailingClass
+{
+    /// <summary>A restart of the operator repairs the damage.</summary>
+    Healing,
+    Lasting,
+    Never,
+}
+
 /// <summary>Decides which findings fail a search. An entry accepts its damage only after its faults, so it hides neither other damage
 /// nor another bug with the same damage.</summary>
 internal sealed record SearchGate(IReadOnlyList<AcceptedFinding> Entries)
@@ -11,8 +20,20 @@ internal sealed record SearchGate(IReadOnlyList<AcceptedFinding> Entries)
 
     private const string FaultMember = "fault", DamageMember = "damage";
 
-    /// <exception cref="CommandException">The file is missing or malformed.</exception>
-    public static SearchGate Of(string? file) => new(file is null ? [] : AcceptedFindings.Read(file, AcceptedFindings.OfSearch));
+    public FailingClass FailOn { get; init; }
+
+    /// <exception cref="CommandException">The file is missing or malformed, or the class is unknown.</exception>
+    public static SearchGate Of(string? file, string? failOn = null) =>
+        new(file is null ? [] : AcceptedFindings.Read(file, AcceptedFindings.OfSearch))
+        {
+            FailOn = failOn?.ToUpperInvariant() switch
+            {
+                null or "HEALING" => FailingClass.Healing,
+                "LASTING" => FailingClass.Lasting,
+                "NEVER" => FailingClass.Never,
+                _ => throw new CommandException($"--fail-on: \"{failOn}\" is not one of healing, lasting and never"),
+            },
+        };
 
     /// <summary>Returns a file that accepts these findings. Faults with the same damage share an entry.</summary>
     public static string Text(IEnumerable<Finding> findings)
@@ -25,6 +46,9 @@ internal sealed record SearchGate(IReadOnlyList<AcceptedFinding> Entries)
 
         static string Lines(IEnumerable<string> items) => string.Join('\n', items.Distinct().Order(StringComparer.Ordinal));
     }
+
+    /// <param name="finding">One that is not accepted.</param>
+    public bool Fails(Finding finding) => (finding.Heals ? FailingClass.Healing : FailingClass.Lasting) >= FailOn;
 
     public bool Accepts(Symptom symptom) => Entries.Any(entry => Covers(entry, symptom));
 

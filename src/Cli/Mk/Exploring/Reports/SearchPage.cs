@@ -48,7 +48,8 @@ internal sealed class SearchPage(SearchReport report)
 
     private string Section(Finding finding, int number) => $"""
         <section class="finding" id="finding-{number}">
-        <h2><small>{(number > Result.Findings.Count ? "Suspect" : "Finding")} {number}</small> {Markup(finding.Faults[0])}</h2>
+        <h2><small>{(number > Result.Findings.Count ? "Suspect" : "Finding")} {number}</small> {Markup(finding.Faults[0])}
+        {(finding.Heals ? "<small>heals with a restart</small>" : "")}</h2>
         <p>{Report.Title(finding.Kind)}:</p>
         <pre class="problem">{Markup(finding.Problem)}</pre>
         {Folded("new", "A part of this is accepted. What is not", finding.NewSymptoms)}
@@ -61,12 +62,19 @@ internal sealed class SearchPage(SearchReport report)
 
         """;
 
-    private string TwoRuns(Finding finding, int number) => $"""
-        <h3>The two runs</h3>
-        {new RunsTable(RunComparison.Of(Result.GoodRun, finding.BadRun, finding.Problem, Result.Noise), number).Text()}
-        {Logs(finding.BadRun, "log", " with the fault")}
-        <p><a href="#good-log">The log without faults</a></p>
-        """;
+    private string TwoRuns(Finding finding, int number)
+    {
+        // The fields of a race are left out of all other comparisons.
+        List<string> noise = [.. Result.Noise.Where(field => !finding.Problem.Contains(field, StringComparison.Ordinal))];
+        var runs = RunComparison.Of(Result.GoodRun, finding.BadRun, finding.Problem, noise);
+        var table = new RunsTable(runs, number, isRace: finding.Kind == FindingKind.Race);
+        return $"""
+            <h3>The two runs</h3>
+            {table.Text()}
+            {Logs(finding.BadRun, "log", $" {table.InBadRun}")}
+            <p><a href="#good-log">The log {table.InGoodRun}</a></p>
+            """;
+    }
 
     private string GoodRun() => $"""
         <section id="good-run">

@@ -1,5 +1,6 @@
 using MiniKube.Testing;
 using MiniKube.Testing.Evidence;
+using MiniKube.Testing.Findings;
 using MiniKube.Testing.Reporting;
 
 namespace MiniKube.Cli.Mk.Exploring.Reports;
@@ -24,12 +25,16 @@ internal sealed record SearchReport(string Program, DateTimeOffset StartedAt)
     /// <summary>The rules of <c>--ignore</c>.</summary>
     public IReadOnlyList<string> Ignored { get; init; } = [];
 
+    public SearchGate Gate { get; init; } = new([]);
+
     /// <summary>False if the search has ended before it had chosen its faults.</summary>
     public bool HasResult => Error is null || Result.Results.Count > 0;
 
-    public int ExitCode => Error is not null ? 2 : Result.Findings.Count > 0 ? 1 : 0;
+    public int ExitCode => Error is not null ? 2 : Result.Findings.Any(Gate.Fails) ? 1 : 0;
 
     public int Count(Verdict verdict) => Result.Results.Count(result => result.Verdict == verdict);
+
+    public bool Fails(FaultResult result) => result is { Verdict: Verdict.Failed, Finding: { } finding } && Gate.Fails(finding);
 
     public static string Describe(Verdict verdict) => verdict switch
     {
