@@ -77,6 +77,16 @@ public sealed class ToyOperatorSearchTests : IDisposable
         Assert.Equal(["passed", "failure"], Results());
     }
 
+    [Fact]
+    public async Task The_faults_are_listed_without_a_run_of_any_and_without_a_report()
+    {
+        var list = await RunAsync($"{Explore} --list --only 'crash * secrets *' -- ./toy migrate");
+
+        Assert.Equal("crash after create secrets default/one\ncrash after create secrets default/two", list.MustSucceed().Output.Trim());
+        Assert.DoesNotContain("Trying", list.ToString(), StringComparison.Ordinal);
+        Assert.False(Path.Exists($"{_folder}/mk-explore"));
+    }
+
     /// <summary>The image changes only if the upgrade removes the variable from the operator's Deployment.</summary>
     [Fact]
     public async Task An_upgrade_that_restarts_pods_is_reported_and_so_is_a_crash_in_its_migration()

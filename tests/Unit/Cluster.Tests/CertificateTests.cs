@@ -40,6 +40,20 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
+    public void A_cluster_that_has_lost_its_keys_gets_no_new_ones()
+    {
+        var (paths, plan) = (new ClusterPaths(_folder), new ClusterSpec { Nodes = 1 }.Plan.Certificates);
+        paths.CreateFolders();
+        new ClusterPki(paths, TimeProvider.System).Ensure(plan);
+        Directory.Delete(paths.Pki, recursive: true);
+
+        var error = Assert.Throws<ClusterException>(() => new ClusterPki(paths, TimeProvider.System).Ensure(plan));
+
+        Assert.StartsWith($"the cluster's keys are missing from {paths.Pki}; put", error.Message, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(paths.Pki));
+    }
+
+    [Fact]
     public void The_encryption_key_is_private_and_never_replaced()
     {
         var (paths, plan) = (new ClusterPaths(_folder), new ClusterSpec { Nodes = 1 }.Plan.Certificates);

@@ -142,6 +142,20 @@ public sealed partial class MachineViewsTests
     }
 
     [Fact]
+    public void A_machine_that_has_lost_its_keys_is_not_told_to_restart()
+    {
+        var paths = new ClusterPaths(Directory.CreateTempSubdirectory("mk-views-").FullName);
+        paths.CreateFolders();
+        new ClusterPki(paths, TimeProvider.System).Ensure(Spec(1).Plan.Certificates);
+        Directory.Delete(paths.Pki, recursive: true);
+        var own = Of(M1) with { Now = DateTimeOffset.UtcNow, CertificateFiles = CertificateFiles.Read(paths) };
+        Directory.Delete(paths.Root, recursive: true);
+
+        Advises(own with { Api = null, ApiFailure = "no certificate" }, $"✗ {paths.Pki} is missing", "put that folder back", "mk reset");
+        Advises(Of(M1, M2, M3 with { Failure = MachineStatus.EndsHandshake }), "✗ the agent of m3", "`sudo mk doctor` on m3", "mk stop");
+    }
+
+    [Fact]
     public void Nothing_passes_for_a_machine_that_does_not_respond() => Assert.Contains("? the machines' clocks agree (unknown for m3)",
         Diagnosis.Text(Examination.Of(Of(M1, M2, Dead))), StringComparison.Ordinal);
 

@@ -11,6 +11,9 @@ namespace MiniKube.Cli.Mk.Doctor;
 /// <param name="Damaged">The file that cannot be used, which may be the key; null if there is none. The dates are then unknown.</param>
 internal sealed record CertificateFile(string Name, DateTimeOffset Start, DateTimeOffset End, string? Damaged = null)
 {
+    /// <summary>Whether it stands for the whole folder <c>pki</c>, which is gone or empty.</summary>
+    public bool IsLostFolder { get; init; }
+
     public bool IsAuthority => Name is "ca" or "etcd-ca" or "front-proxy-ca";
 }
 
@@ -24,7 +27,11 @@ internal static class CertificateFiles
             .Concat(Find(paths.Pki, "*.crt", SearchOption.AllDirectories)
                 .Select(file => Read(Path.ChangeExtension(Path.GetRelativePath(paths.Pki, file), null).Replace('/', '-'), file)))
             .OfType<CertificateFile>(),
+        .. IsLost(paths) ? (CertificateFile[])[new("ca", default, default, paths.Pki) { IsLostFolder = true }] : [],
     ];
+
+    private static bool IsLost(ClusterPaths paths) =>
+        File.Exists(paths.AdminKubeconfig) && Find(paths.Pki, "*.key", SearchOption.TopDirectoryOnly) is [];
 
     private static string[] Find(string folder, string pattern, SearchOption depth) =>
         Directory.Exists(folder) ? [.. Directory.GetFiles(folder, pattern, depth).Order(StringComparer.Ordinal)] : [];

@@ -23,6 +23,10 @@ public static class ClusterKeys
     /// <summary>In <c>pki</c>: the cluster's settings, which a restore needs before its API server starts.</summary>
     public const string SettingsFile = "settings.json";
 
+    /// <summary>The advice for a machine that has lost its whole folder <c>pki</c>.</summary>
+    public const string HowToRegain =
+        "put that folder back, or copy it from another machine of the control plane, and then run `mk up`; otherwise restore a backup";
+
     private const byte Format = 1;
     private const int NonceSize = 12, TagSize = 16, HeaderSize = 1 + NonceSize + TagSize;
 

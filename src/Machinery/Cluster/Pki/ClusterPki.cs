@@ -22,10 +22,12 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
     public bool HasSkippedNode { get; private set; }
 
     /// <summary>Returns how many certificates were issued.</summary>
+    /// <exception cref="ClusterException">The cluster has had an authority, and has lost it.</exception>
     public int Ensure(PkiPlan plan)
     {
         _issued = 0;
         ClusterKeys.RestoreDamaged(paths);
+        RequireOwnAuthority();
         var tokenKey = BeginTokenKey();
         using var cluster = Authority("ca", "kubernetes");
         using var frontProxy = Authority("front-proxy-ca", "front-proxy-ca");
@@ -84,6 +86,13 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time, Progress? 
           - identity: {} # reads Secrets that were stored without encryption
 
         """;
+
+    /// <summary>With new keys, the other machines would refuse this one, and the stored Secrets could not be read.</summary>
+    private void RequireOwnAuthority()
+    {
+        if (File.Exists(paths.AdminKubeconfig) && !File.Exists(paths.PkiFile("ca.crt")))
+            throw new ClusterException($"the cluster's keys are missing from {paths.Pki}; {ClusterKeys.HowToRegain}");
+    }
 
     /// <summary>Generates the key for tokens on another thread, because an RSA key takes long. Null if the cluster has one.</summary>
     private Lazy<string>? BeginTokenKey()

@@ -24,6 +24,9 @@ public sealed record MachineStatus(KnownMachine Machine)
     /// <summary>See <see cref="VolumeFolders.Read"/>. Null if its agent does not say, and for this machine.</summary>
     public IReadOnlyDictionary<string, bool>? Volumes { get; init; }
 
+    /// <summary>The <see cref="Failure"/> of an agent that accepts a connection, and closes it before it has shown a certificate.</summary>
+    public const string EndsHandshake = "it ends the TLS handshake";
+
     /// <summary>Whether its agent responds, but with a certificate that this machine refuses.</summary>
     public bool IsDistrusted => Failure.Contains("tls: failed to verify certificate", StringComparison.Ordinal);
 

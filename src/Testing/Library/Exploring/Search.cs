@@ -11,8 +11,9 @@ namespace MiniKube.Testing.Exploring;
 /// <summary>One search for the bugs of an operator. <see cref="RunAsync"/> tells the whole story.</summary>
 internal sealed class Search
 {
-    /// <summary>The number of further runs without faults that tell a difference from noise.</summary>
-    private const int Controls = 2;
+    /// <summary>The number of further runs without faults that tell a difference from noise. A race may show only in a few runs, so there
+    /// are more if a suspect differs in a word.</summary>
+    private const int Controls = 2, ControlsForWords = 6;
 
     private readonly TestOperator _operator;
     private readonly ExploreOptions _options;
@@ -75,7 +76,7 @@ internal sealed class Search
         // 4. If there are suspects, run without faults again. What differs there too is noise, or a race.
         if (_state.Suspects.Count > 0)
         {
-            var noFaults = new Trial?[Controls];
+            var noFaults = new Trial?[_state.MayHideRace ? ControlsForWords : Controls];
             var controls = await _pool.RunAllAsync(SearchPhase.Controlling, _state.Experiment, noFaults, null, cancellationToken);
             _state = _state.WithControls(controls);
         }

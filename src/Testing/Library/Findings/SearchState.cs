@@ -25,6 +25,9 @@ internal sealed record SearchState(Experiment Experiment, Outcome Reference, Upg
 
     public List<Attempt> Suspects => [.. Attempts.Where(attempt => HasFailed(attempt) && !IsAccepted(attempt))];
 
+    /// <summary>Whether a suspect differs only as a <see cref="Race"/> of fields would.</summary>
+    public bool MayHideRace => Suspects.Exists(suspect => Race.Among([suspect.Outcome!], Experiment) is { } race && !race.Objects.Any());
+
     /// <summary>What has gone wrong in the runs whose fault did not fire.</summary>
     public IEnumerable<string> FailuresBeforeFaults => ProblemsOf(
         Attempts.Where(attempt => attempt is { Outcome.Fired: false, Trial.Spans: null }).Select(attempt => attempt.Outcome!));

@@ -14,9 +14,8 @@ internal sealed record Race(Outcome Run, IReadOnlyList<WrongState> Failures)
 
     /// <param name="runs">Includes the expected one.</param>
     /// <returns>Null if there is no race in what the experiment compares.</returns>
-    public static Race? Among(IEnumerable<Outcome> runs, Experiment experiment)
+    public static Race? Among(IReadOnlyList<Outcome> runs, Experiment experiment)
     {
-        var ended = runs.Where(run => run.State is not null && run.Pauses.Count >= experiment.Pauses.Count).ToList();
         var found = At(null, experiment.Expected!).Concat(experiment.Pauses.SelectMany((expected, step) => At(step, expected)))
             .DistinctBy(seen => seen.Difference.ToString()).ToList();
         return found is [] ? null : new Race(found[0].Run,
@@ -24,11 +23,12 @@ internal sealed record Race(Outcome Run, IReadOnlyList<WrongState> Failures)
 
         IEnumerable<(Outcome Run, int? Step, Difference Difference)> At(int? step, Expectation expected)
         {
-            var states = ended.ConvertAll(run => (step is { } index ? run.Pauses[index].State : run.State)!);
-            var choices = new Choices(states);
-            return from pair in ended.Zip(states)
-                   from difference in choices.In(pair.Second, expected, countsObjects: step is null)
-                   select (pair.First, step, difference);
+            var reached = runs.Select(run => (Run: run, State: step is { } index ? run.Pauses.ElementAtOrDefault(index)?.State : run.State))
+                .Where(each => each.State is not null).ToList();
+            var choices = new Choices(reached.ConvertAll(each => each.State!));
+            return from each in reached
+                   from difference in choices.In(each.State!, expected, countsObjects: step is null)
+                   select (each.Run, step, difference);
         }
     }
 }

@@ -47,6 +47,29 @@ public sealed class JudgeTests
         Assert.Equal(("CatalogSource kube-system/app", Harm.Outage), (verdict.Workload, verdict.Harm));
     }
 
+    [Theory]
+    [InlineData("openshift-etcd", Harm.Unharmed)]
+    [InlineData("shop", Harm.Down)]
+    public void A_guard_of_OpenShift_serves_only_its_own_node(string ns, Harm expected)
+    {
+        var pod = Labeled(Pods("Node", "a1"), "app", "guard")[0];
+
+        var verdict = Lose(Snapshot([pod with { Metadata = pod.Metadata! with { Namespace = ns, OwnerReferences = null } }]), "a1");
+
+        Assert.Equal(expected, verdict.Harm);
+    }
+
+    [Theory]
+    [InlineData("InstanceManager", Harm.Unharmed)]
+    [InlineData("ConfigMap", Harm.NotJudged)]
+    [InlineData("SparkApplication", Harm.Outage)]
+    public void A_helper_of_one_node_and_an_installer_are_no_single_replicas(string kind, Harm expected)
+    {
+        var pod = Pods(kind, "a1")[0];
+
+        Assert.Equal(expected, Lose(Snapshot([pod with { Spec = pod.Spec! with { RestartPolicy = "Never" } }]), "a1").Harm);
+    }
+
     [Fact]
     public void The_DNS_takes_the_cluster_with_it()
     {

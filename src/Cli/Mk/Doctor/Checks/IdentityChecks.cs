@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Machinery.Cluster.Pki;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
@@ -30,8 +31,9 @@ internal static class IdentityChecks
     public static IEnumerable<Finding> CertificatesAreIntact(Facts facts) =>
         from file in facts.CertificateFiles
         where file.Damaged is not null
-        select new Finding($"{file.Damaged} is damaged", "The processes that need it cannot start, or cannot connect.",
-            facts.Kind.CertificateFix(file, facts)).At(facts.OwnPlaces());
+        select new Finding($"{file.Damaged} is {(file.IsLostFolder ? "missing" : "damaged")}",
+            "The processes that need it cannot start, or cannot connect.",
+            file.IsLostFolder ? ClusterKeys.HowToRegain : facts.Kind.CertificateFix(file, facts)).At(facts.OwnPlaces());
 
     private static Finding Copy(Facts facts) => new(
         $"this machine is a copy of {facts.Plan.NodeName(1)}, which runs at {facts.Plan.NodeIp(1)}",

@@ -31,8 +31,7 @@ internal static class MachineSetChecks
                     + (facts.IsFrozen ? "" : $"; if it is gone for good: {facts.OnControlPlane()}mk leave {machine.Name}"))
             : new Finding($"the agent of {name} does not respond: {machine.Failure}",
                 "The machine is up, but its processes and its pod network cannot be checked.",
-                $"on {machine.Name}: sudo mk stop agent && sudo mk start agent; "
-                    + $"if that does not help, let its firewall accept TCP port {MachineSpec.AgentPort} from {facts.OwnName}")
+                AgentFix(machine, facts))
             { Part = Part.Agent }
         select finding.At(machine.Name);
 
@@ -72,6 +71,13 @@ internal static class MachineSetChecks
             "That is meant to last only for the time of an upgrade.",
             "install the same package on all machines, and type on one after the other, the control plane first: mk upgrade");
     }
+
+    /// <summary>An agent that ends the handshake runs and can be reached, so a restart would not help.</summary>
+    private static string AgentFix(MachineStatus machine, Facts facts) =>
+        machine.Failure.Contains(MachineStatus.EndsHandshake, StringComparison.Ordinal)
+            ? $"look for a certificate that is missing or damaged, with `sudo mk doctor` on {machine.Name}"
+            : $"on {machine.Name}: sudo mk stop agent && sudo mk start agent; "
+                + $"if that does not help, let its firewall accept TCP port {MachineSpec.AgentPort} from {facts.OwnName}";
 
     private static string ReadyMessage(string node, Facts facts) =>
         facts.Objects?.Nodes.FirstOrDefault(n => n.Name == node)?.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Message

@@ -7,6 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.KubeConfigs;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Status;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster.Observation.Machines;
@@ -87,7 +88,14 @@ public sealed class AgentClient : IDisposable
         var options = ClientTls.Options(() => trust, () => own);
         options.TargetHost = address.ToString();
         _tls = new SslStream(new NetworkStream(_socket));
-        await _tls.AuthenticateAsClientAsync(options, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await _tls.AuthenticateAsClientAsync(options, cancellationToken).ConfigureAwait(false);
+        }
+        catch (IOException e)
+        {
+            throw new IOException(MachineStatus.EndsHandshake, e);
+        }
     }
 
     private async Task GreetAsync(string name, TimeProvider time, CancellationToken cancellationToken)

@@ -18,7 +18,9 @@ internal sealed class WorkloadJudge(FaultRun run, CopyFacts facts, Competition c
 
     private IEnumerable<Pod> NewPods => run.During.Workloads[workload].Where(pod => !run.Before.PodsByUid.ContainsKey(pod.Uid));
 
-    private bool IsJob => _pods[0].ControllerRef?.Kind == "Job";
+    /// <summary>A pod that only a ConfigMap owns, and that never restarts, is a task too. OpenShift's installers are such pods.</summary>
+    private bool IsJob => _pods[0].ControllerRef?.Kind == "Job"
+        || (CopySnapshot.OwnerReferenceOf(_pods[0])?.Kind == "ConfigMap" && _pods[0].Spec?.RestartPolicy == "Never");
 
     private bool IsPreempted => _pods.Exists(run.IsPreempted);
 
@@ -90,12 +92,16 @@ internal sealed class WorkloadJudge(FaultRun run, CopyFacts facts, Competition c
         return seen with { Weakness = seen.Weakness with { Cause = together.Cause, Reason = reason, Advice = together.Advice } };
     }
 
-    /// <summary>A static pod serves only its own node.</summary>
-    private bool IsUnaffected()
+    /// <summary>These are static pods, OpenShift's guards of static pods, and Longhorn's instance managers.</summary>
+    private static bool ServesOnlyItsNode(Pod pod) => CopySnapshot.OwnerReferenceOf(pod)?.Kind switch
     {
-        var isStatic = CopySnapshot.IsPerNode(_pods[0]) && _pods[0].ControllerRef?.Kind != "DaemonSet";
-        return !_pods.Exists(run.Hits) || (isStatic && !IsPreempted);
-    }
+        "DaemonSet" => false,
+        "InstanceManager" => true,
+        null when pod.Labels.GetValueOrDefault("app") == "guard" => pod.Namespace.StartsWith("openshift-", StringComparison.Ordinal),
+        _ => CopySnapshot.IsPerNode(pod),
+    };
+
+    private bool IsUnaffected() => !_pods.Exists(run.Hits) || (ServesOnlyItsNode(_pods[0]) && !IsPreempted);
 
     private string? WhyUncertain(Finding? seen)
     {
