@@ -178,6 +178,16 @@ public sealed partial class DoctorTests
             .Count(f => f.Title.StartsWith("the Ingress shop/a is not served", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void A_node_whose_logs_are_gone_is_harmed()
+    {
+        var pod = Parse<Pod>("{metadata: {name: mk-dns-a, namespace: kube-system}, spec: {nodeName: node-1, containers: []}}");
+
+        var root = Assert.Single(Examination.Of(Healthy with { PodsWithoutLogs = [pod] }).Roots());
+
+        Assert.Equal("the logs of pods on node-1 are gone, such as that of kube-system/mk-dns-a", root.Title);
+    }
+
     [Theory]
     [InlineData(HourAgo, "node-1", null, "✓ the metrics API answers for each node")]
     [InlineData(HourAgo, "node-2", null, "✗ the metrics API has nothing for node-1")]

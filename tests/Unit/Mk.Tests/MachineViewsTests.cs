@@ -93,6 +93,15 @@ public sealed partial class MachineViewsTests
         Assert.Equal("on m2: mk start proxy-m2", Assert.Single(Find(Of(M1, M2 with { Processes = [.. stopped] }, M3))).Fix);
     }
 
+    [Fact]
+    public void Lost_large_packets_explain_an_API_that_does_not_respond()
+    {
+        PodPath[] paths = [new(M1.Machine, M2.Machine, PodRoute.Vxlan, 1450, true, false)];
+        var facts = Of(M1, M2) with { Api = null, ApiFailure = "no response", PodNetwork = new(paths, new Dictionary<string, string>()) };
+
+        Assert.StartsWith("large packets", Assert.Single(Examination.Of(facts).Roots()).Title, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(PodRoute.Vxlan, false, false, "no packets get from the pods of m1 to those of m2", "UDP port 8472")]
     [InlineData(PodRoute.Vxlan, false, true, "no packets get between the pods of m1 and m2", "UDP port 8472")]

@@ -103,6 +103,9 @@ public sealed record Facts
     /// <summary>Null if no pod was started.</summary>
     internal IReadOnlyList<PodStart>? PodStarts { get; init; }
 
+    /// <summary>See <see cref="LogTrial"/>.</summary>
+    internal IReadOnlyList<Pod> PodsWithoutLogs { get; init; } = [];
+
     /// <summary>The connections between the cluster's own processes.</summary>
     internal IReadOnlyList<TriedPath> Paths { get; init; } = [];
 

@@ -30,6 +30,7 @@ internal static class FactsReader
         var machine = Task.Run(() => cluster.Kind.Lifecycle.InspectAsync(cluster, cancellationToken), cancellationToken);
         var facts = await ObserveAsync(cluster, TimeSpan.Zero, isBrief: false, time, cancellationToken);
         var starts = facts.CanTry && facts.Api is not null ? PodTrial.RunAsync(cluster, facts, time, cancellationToken) : null;
+        var logs = facts.CanTry && facts.Api is { } api ? LogTrial.RunAsync(cluster, api, cancellationToken) : null;
         var otherClusters = OtherClusters.ReadAsync(cluster, facts, time, cancellationToken);
         facts = await TryAsync(cluster, facts, isBrief: false, time, cancellationToken);
 
@@ -38,6 +39,7 @@ internal static class FactsReader
         return facts with
         {
             PodStarts = starts is null ? null : await starts,
+            PodsWithoutLogs = logs is null ? [] : await logs,
             CpuLimits = MachineReader.CpuLimits(facts.Processes),
             ProvenBackup = backups?.LastProven,
             UploadFailure = backups?.UploadFailure,

@@ -34,6 +34,9 @@ internal enum Part
     /// <summary>The same for the runtime, the kubelet, the proxy and the balancer of a node.</summary>
     NodeProcess,
 
+    /// <summary>A path between machines that loses large packets. Connections over it open, and then hang.</summary>
+    PacketSize,
+
     /// <summary>A connection to an API server, a kubelet, an agent, or the client port of the store.</summary>
     Connection,
     NodeObject,
@@ -74,7 +77,7 @@ internal static class Dependencies
     private static readonly Part[] OfPods = [NodeProcess, ProcessHealth, NodeObject, Node];
 
     /// <summary>A Service sends its clients to pods on any node.</summary>
-    private static readonly Part[] OfTraffic = [DefaultRoute, Machine, NodeProcess, NodeObject, Node, PodNetwork, Sandbox];
+    private static readonly Part[] OfTraffic = [DefaultRoute, Machine, NodeProcess, NodeObject, Node, PacketSize, PodNetwork, Sandbox];
 
     /// <summary>Whether a fault of <paramref name="needed"/> explains one of <paramref name="part"/> on the same node.</summary>
     public static bool NeedsOnItsNode(this Part part, Part needed) => needed < part && (Foundations.Contains(needed) || part switch
@@ -82,10 +85,10 @@ internal static class Dependencies
         Machine or Agent or Connection => needed is Certificates,
         Process or NodeProcess => needed is Certificates or Software or Machine,
         ProcessHealth or Api => needed is Certificates or Software or StorePath or ControlPlane or Machine or Process or NodeProcess
-            or Connection or NodeObject or ProcessHealth,
+            or PacketSize or Connection or NodeObject or ProcessHealth,
         _ when needed is ControlPlane or Machine or Api => true,
         NewPods or PodEnd when needed is SystemService => true,
-        Node => needed is Software or Connection || OfPods.Contains(needed),
+        Node => needed is Software or PacketSize or Connection || OfPods.Contains(needed),
         PodNetwork => needed is NodeProcess or NodeObject,
         Sandbox => needed is Volume,
         Addon or NewPods or PodEnd or Pod => needed is Software or Volume or Sandbox || OfPods.Contains(needed),

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Records;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Machinery.Formats;
 using MiniKube.Machinery.Hosting.Release;
 using MiniKube.Testing.Reporting;
@@ -120,6 +121,8 @@ internal sealed class ClusterCopy(string source)
     {
         if (KeyOf(type, item) is not { } key)
             throw new CommandException($"{source} has a {type.Kind} without a valid name or namespace, so it is not the dump of a cluster");
+        if (type.Kind == "Node" && key.Contains(RehearsalRequest.Mask, StringComparison.Ordinal))
+            throw new CommandException($"{source} masks the names of nodes, so they cannot be told apart; collect it with --redact=false");
         (item["apiVersion"], item["kind"]) = (type.ApiVersion, type.Kind);
         Redaction.Apply(item);
         var decoded = Decode(type, item, key);

@@ -66,6 +66,9 @@ public sealed record RehearsalRequest(
     /// <summary>If the folder of a new simulated cluster has a file of this name, the cluster starts with its objects.</summary>
     public const string SeedFile = "seed";
 
+    /// <summary>What a support bundle has in place of addresses and secrets.</summary>
+    public const string Mask = "***HIDDEN***";
+
     /// <summary>The release of Kubernetes that the copy emulates. If null, it is the current one.</summary>
     public string? Release { get; init; }
 

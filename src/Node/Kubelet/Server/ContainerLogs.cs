@@ -14,7 +14,14 @@ public sealed class ContainerLogs(ContainerLookup lookup, IContainerRuntime runt
             var options = LogOptions.Parse(http.Request.Query, time.GetUtcNow());
             var (pod, _, container) = await lookup.FindAsync(http, options.Previous, ct);
             http.Response.ContentType = "text/plain";
-            if (!File.Exists(container.LogPath)) return;
+            if (!File.Exists(container.LogPath))
+            {
+                // As in Kubernetes, the error takes the place of the log.
+                var error = $"failed to try resolving symlinks in path \"{container.LogPath}\": no such file or directory";
+                if (container.IsRunning) await http.Response.WriteAsync(error, ct);
+                return;
+            }
+
             await reader.CopyAsync(pod.Namespace, container.LogPath, options, token => IsRunningAsync(container.Id, token),
                 http.Response.Body, ct);
         }

@@ -18,6 +18,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Policy;
 using MiniKube.Machinery.Api.Types.Scheduling;
 using MiniKube.Machinery.Api.Types.Storage;
+using MiniKube.Machinery.Cluster.Simulated;
 using MiniKube.Node.Simulator.Nodes;
 using MiniKube.Node.Simulator.Pods;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
@@ -28,9 +29,6 @@ namespace MiniKube.Testing.Host.Rehearsing;
 /// admission, which has seen them already. Pure, apart from new UIDs.</summary>
 internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
 {
-    /// <summary>What a support bundle has in place of addresses and secrets. It is not valid in any name or label.</summary>
-    private const string Mask = "***HIDDEN***";
-
     private static readonly IPNetwork SpareAddresses = IPNetwork.Parse("198.18.0.0/15");
 
     private readonly Dictionary<string, byte[]> _stored = new(StringComparer.Ordinal);
@@ -53,8 +51,8 @@ internal sealed class CopyLoader(StorageParts storage, DateTimeOffset now)
     /// <returns>The values by their keys.</returns>
     public Dictionary<string, byte[]> Load(IEnumerable<string> documents)
     {
-        foreach (var document in documents)
-            Add(JsonNode.Parse(document.Replace(Mask, "hidden", StringComparison.Ordinal))!.AsObject(), replaces: true);
+        var valid = documents.Select(document => document.Replace(RehearsalRequest.Mask, ObjectAdapter.Hidden, StringComparison.Ordinal));
+        foreach (var document in valid) Add(JsonNode.Parse(document)!.AsObject(), replaces: true);
         foreach (var budget in _budgets.ToList()) FixScale(budget);
 
         // A dump often lacks these two kinds, and the pods say enough about them.

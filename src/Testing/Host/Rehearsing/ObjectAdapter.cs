@@ -31,6 +31,9 @@ internal static class ObjectAdapter
 
     public const string Prefix = "rehearsal.mk.dev/";
 
+    /// <summary>Takes the place of a support bundle's mask, and is valid in a label.</summary>
+    public const string Hidden = "hidden";
+
     private const string DefaultScheduler = "default-scheduler";
 
     private static readonly string[] Pressures = [Taints.DiskPressure, Taints.MemoryPressure, Taints.PidPressure];
@@ -44,9 +47,11 @@ internal static class ObjectAdapter
     {
         var status = node.Status ?? new();
         var taints = node.Spec?.Taints?.Select(t => Pressures.Contains(t.Key) ? t with { Key = Prefix + t.Key.Split('/')[1] } : t);
+        var labels = With(node.Labels, SimulatorKeys.Pool, ClusterSimulation.Pool);
+        if (labels.GetValueOrDefault(WellKnownLabels.Hostname) == Hidden) labels[WellKnownLabels.Hostname] = node.Name;
         var simulated = node with
         {
-            Metadata = node.Metadata! with { Labels = With(node.Labels, SimulatorKeys.Pool, ClusterSimulation.Pool) },
+            Metadata = node.Metadata! with { Labels = labels },
             Spec = (node.Spec ?? new()) with { Taints = taints?.ToList(), PodCIDR = null, PodCIDRs = null },
             Status = status with
             {

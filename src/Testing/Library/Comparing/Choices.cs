@@ -31,7 +31,11 @@ internal sealed partial class Choices(IReadOnlyList<State> states)
         orderby pair.Value
         select pair.Value);
 
-    private bool IsRandom(WrongField field) => IsOneOfNew(field.Path, state => state.Paths(field.Subject.ToString()))
+    /// <summary>The map or the list that a field is in, as far as its path can tell.</summary>
+    private static string AreaOf(string path) => string.Join('.', path.Split('.', '[').SkipLast(1).Take(2));
+
+    private bool IsRandom(WrongField field) =>
+        IsOneOfNew(field.Path, state => [.. state.Paths(field.Subject.ToString()).Where(path => AreaOf(path) == AreaOf(field.Path))])
         || IsOneOfNew(ValuesOf(states[0], field), state => [ValuesOf(state, field)]);
 
     private bool IsRandom(ObjectName name) => IsOneOfNew(name.ToString(),

@@ -12,9 +12,9 @@ internal sealed class BaselineRecorder(RunPool pool)
     /// <summary>How often the first two runs are made, each time with more names masked.</summary>
     private const int MaxRounds = 3;
 
-    /// <summary>How many further runs there are if the first two show signs of a race, and if the user asks for these runs by name.
+    /// <summary>How many runs there are if the first two show signs of a race, and if the user asks for these runs by name.
     /// </summary>
-    private const int RunsToTellRace = 2, RunsToRepeatRace = 6;
+    private const int RunsToTellRace = 4, RunsToRepeatRace = 8;
 
     /// <summary>Makes the first two runs, which show the faults.</summary>
     /// <exception cref="SearchException">A run fails, or the operator changes nothing.</exception>
@@ -25,6 +25,8 @@ internal sealed class BaselineRecorder(RunPool pool)
     /// <inheritdoc cref="BeginAsync" path="/exception"/>
     public async Task<Baseline> CompleteAsync(Baseline baseline, CancellationToken cancellationToken)
     {
+        // If two of four runs are alike, then names that differ only in a word are not random.
+        if (baseline.Race is { HasWords: true }) baseline = await RunMoreAsync(baseline, RunsToTellRace, cancellationToken);
         for (var round = 1; round < MaxRounds && baseline.Reference.Failure is null; round++)
         {
             var known = baseline.Experiment.RandomNames;
@@ -35,8 +37,8 @@ internal sealed class BaselineRecorder(RunPool pool)
         if (baseline.Reference.Failure is not null) return baseline;
 
         var isRepeat = baseline.Experiment.Options.Selectors.Contains(FaultChoice.WithoutFaults);
-        if (isRepeat || baseline.Race is not null)
-            baseline = await RunMoreAsync(baseline, isRepeat ? RunsToRepeatRace : RunsToTellRace, cancellationToken);
+        var wanted = isRepeat ? RunsToRepeatRace : baseline.Race is null ? 0 : RunsToTellRace;
+        if (baseline.Runs.Count < wanted) baseline = await RunMoreAsync(baseline, wanted, cancellationToken);
 
         var experiment = baseline.Runs.Aggregate(baseline.Experiment, (known, run) => known.LearnNoise(run));
         return baseline with { Experiment = experiment.Tolerate(baseline.Race).LearnTiming(baseline.Second) };
@@ -72,10 +74,11 @@ internal sealed class BaselineRecorder(RunPool pool)
     }
 
     /// <summary>The run that most others resemble becomes the reference, because the first may have lost the race.</summary>
-    private async Task<Baseline> RunMoreAsync(Baseline baseline, int count, CancellationToken cancellationToken)
+    private async Task<Baseline> RunMoreAsync(Baseline baseline, int total, CancellationToken cancellationToken)
     {
         var (experiment, first, _) = baseline;
-        var more = await pool.RunAllAsync(SearchPhase.Controlling, ForLaterRuns(experiment), new Trial?[count], null, cancellationToken);
+        var noFaults = new Trial?[total - baseline.Runs.Count];
+        var more = await pool.RunAllAsync(SearchPhase.Controlling, ForLaterRuns(experiment), noFaults, null, cancellationToken);
         if (Array.Find(more, run => run.Failure is not null) is { } failed) throw FailsWithoutFaults(failed, experiment.Options);
 
         List<Outcome> runs = [.. baseline.Runs, .. more];

@@ -18,12 +18,14 @@ internal sealed class Confirmation(RunPool pool)
         var builder = new FindingBuilder(experiment);
         var groups = builder.Group(suspects);
         var confirmed = await ConfirmAsync(experiment, groups, cancellationToken);
+        confirmed = await SeekLastingAsync(experiment, groups, confirmed, cancellationToken);
 
         // Groups that differed at first can end alike when they are repeated.
         return
         [
             .. groups.Zip(confirmed).Where(pair => pair.Second is not null).GroupBy(pair => experiment.GroupOf(pair.Second!.Outcome!))
-                .Select(same => builder.Build(same.SelectMany(pair => pair.First), same.First().Second!, isConfirmed: true))
+                .Select(same => builder.Build(same.SelectMany(pair => pair.First),
+                    same.Select(pair => pair.Second!).MinBy(run => run.Outcome!.Heals == true)!, isConfirmed: true))
                 .OrderBy(finding => finding.Heals),
         ];
     }
@@ -66,6 +68,25 @@ internal sealed class Confirmation(RunPool pool)
                 var isCutShort = again is { State: null, Failure: null };
                 confirmed[i] = run with { Outcome = isCutShort && isSettled[i] ? run.Outcome! with { Heals = again.Heals } : again };
             }
+        }
+
+        return confirmed;
+    }
+
+    /// <summary>A restart may repair the same damage after one fault and not after another. So where the confirmed run heals, one run with
+    /// each other kind of fault is repeated too, and takes its place if it does not heal.</summary>
+    private async Task<Attempt?[]> SeekLastingAsync(Experiment experiment, List<List<Attempt>> groups, Attempt?[] confirmed,
+        CancellationToken cancellationToken)
+    {
+        var others = (
+            from i in Enumerable.Range(0, groups.Count)
+            where confirmed[i]?.Outcome!.Heals == true
+            from run in groups[i].ExceptBy([confirmed[i]!.Trial.Kind], run => run.Trial.Kind)
+            select (Group: i, Run: run)).ToList();
+        var repeated = await ConfirmAsync(experiment, others.ConvertAll(other => (List<Attempt>)[other.Run]), cancellationToken);
+        foreach (var (other, again) in others.Zip(repeated))
+        {
+            if (again?.Outcome!.Heals == false) confirmed[other.Group] = again;
         }
 
         return confirmed;

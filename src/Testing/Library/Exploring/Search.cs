@@ -51,7 +51,7 @@ internal sealed class Search
         // 1. Run the scenario without faults, to learn what a right run looks like. A wrong choice of faults is refused after two runs.
         var recorder = new BaselineRecorder(_pool);
         var baseline = await recorder.BeginAsync(options, cancellationToken);
-        if (baseline is { Reference.Failure: null, Race: null }) _ = SearchPlan.For(baseline, options);
+        if (baseline is { Reference.Failure: null, Race: not { HasWords: true } }) _ = SearchPlan.For(baseline, options);
         if (!options.OnlyLists) baseline = await recorder.CompleteAsync(baseline, cancellationToken);
         _state = SearchState.Of(baseline);
         if (baseline.Reference.Failure is not null)

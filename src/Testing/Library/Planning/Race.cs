@@ -12,6 +12,10 @@ internal sealed record Race(Outcome Run, IReadOnlyList<WrongState> Failures)
     public IEnumerable<NoisyField> Objects => Failures.SelectMany(failure => failure.Differences)
         .Where(difference => difference is not WrongField).Select(difference => new NoisyField(difference.Subject.ToString(), "*"));
 
+    /// <summary>Whether it is about a word, in a field or at the end of a name. Names with digits are probably just random.</summary>
+    public bool HasWords => Failures.SelectMany(failure => failure.Differences)
+        .Any(difference => difference is WrongField || difference.Subject.Name.Split('-')[^1].All(char.IsAsciiLetter));
+
     /// <param name="runs">Includes the expected one.</param>
     /// <returns>Null if there is no race in what the experiment compares.</returns>
     public static Race? Among(IReadOnlyList<Outcome> runs, Experiment experiment)

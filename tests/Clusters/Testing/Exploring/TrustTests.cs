@@ -124,7 +124,7 @@ public sealed class TrustTests : IAsyncLifetime
             await run.ApplyAsync(Member, null, stop);
             await run.WaitBetweenStepsAsync(stop);
             await run.DeleteAsync("configmap/head", null, stop);
-        }, _options with { Only = "error at patch configmaps default/head #2" });
+        }, _options with { Only = "error at patch configmaps default/head #2", Parallelism = 1 });
 
         var finding = Assert.Single(result.Findings);
         Assert.Equal("after step 1: configmaps default/head: data.state is \"1 to go\", expected \"done with <secret>\"", finding.Problem);

@@ -56,6 +56,43 @@ public sealed class VerdictTests(BareCluster shared) : IClassFixture<BareCluster
     }
 
     [Fact]
+    public async Task Two_names_that_runs_repeat_are_not_taken_for_random_ones()
+    {
+        var result = await ExploreAsync(async (client, start) =>
+        {
+            await CreateAsync(client, "result", "done");
+            await CreateAsync(client, start == 1 ? "db-standby" : "db-primary", "done");
+        });
+
+        Assert.Equal("configmaps default/db-primary is missing\nconfigmaps default/db-standby should not exist",
+            Assert.Single(result.Findings).Problem);
+    }
+
+    [Fact]
+    public async Task Damage_heals_only_if_it_heals_after_each_of_its_faults()
+    {
+        var options = Options with { MoreOnly = ["lost response to create configmaps default/begun"] };
+
+        var result = await ExploreAsync(async (client, _) =>
+        {
+            var existing = (await client.CoreV1.ListNamespacedConfigMapAsync("default")).Items;
+            if (existing.Any(map => map.Name() == "begun") && !existing.Any(map => map.Name() == "result"))
+            {
+                var secrets = await client.CoreV1.ListNamespacedSecretAsync("default");
+                if (secrets.Items.Count == 0) await CreateAsync(client, "result", "done");
+            }
+            else if ((await Task.WhenAny(CreateAsync(client, "begun", "yes"))).IsCompletedSuccessfully
+                && !(await Task.WhenAny(CreateAsync(client, "result", "done"))).IsCompletedSuccessfully)
+            {
+                await client.CoreV1.CreateNamespacedSecretAsync(new() { Metadata = new() { Name = "given-up" } }, "default");
+            }
+        }, options with { Ignore = ["secrets"] });
+
+        var finding = Assert.Single(result.Findings);
+        Assert.Equal((2, Error, false), (finding.Faults.Count, finding.Faults[0], finding.Heals));
+    }
+
+    [Fact]
     public async Task Random_words_are_still_noise()
     {
         var result = await ExploreAsync((client, start) => CreateAsync(client, "result", $"brave-{(char)('a' + start)}nt"));
@@ -110,7 +147,8 @@ public sealed class VerdictTests(BareCluster shared) : IClassFixture<BareCluster
 
             var owner = new V1OwnerReference { ApiVersion = "v1", Kind = "ConfigMap", Name = "result", Uid = (await creation).Uid() };
             owner.Controller = true;
-            await client.CoreV1.CreateNamespacedSecretAsync(new() { Metadata = new() { Name = "a", OwnerReferences = [owner] } }, "default");
+            var secret = new V1Secret { Metadata = new() { Name = "a", OwnerReferences = [owner] } };
+            await client.CoreV1.CreateNamespacedSecretAsync(secret, "default");
         });
 
         Assert.Equal(
@@ -130,8 +168,11 @@ public sealed class VerdictTests(BareCluster shared) : IClassFixture<BareCluster
     private static async Task ScenarioAsync(TestCluster cluster, CancellationToken cancellationToken) =>
         await cluster.ApplyAsync("{apiVersion: v1, kind: ConfigMap, metadata: {name: wish}}", cancellationToken: cancellationToken);
 
-    /// <summary>The operator reacts once after each start. An error ends it.</summary>
-    private Task<ExploreResult> ExploreAsync(React react) => shared.Cluster.ExploreAsync(TestOperator.InProcess(async (kubeconfig, stop) =>
+    private Task<ExploreResult> ExploreAsync(React react, ExploreOptions? options = null) =>
+        shared.Cluster.ExploreAsync(Operator(react), ScenarioAsync, options ?? Options);
+
+    /// <summary>It reacts once after each start. An error ends it.</summary>
+    private TestOperator Operator(React react) => TestOperator.InProcess(async (kubeconfig, stop) =>
     {
         var start = Interlocked.Increment(ref _starts);
         using var client = new Kubernetes(KubernetesClientConfiguration.BuildConfigFromConfigFile(kubeconfig));
@@ -140,5 +181,5 @@ public sealed class VerdictTests(BareCluster shared) : IClassFixture<BareCluster
         await wished.Task.WaitAsync(stop);
         await react(client, start);
         await watching;
-    }), ScenarioAsync, Options);
+    });
 }

@@ -42,7 +42,11 @@ public sealed class FairVerdictTests
         Assert.Equal(["cache: unharmed ()", "web: down to 2 of 3 pods for about 6 minutes, and it needs 3 (no spare pod)"],
             Lines(await dump.RehearseAsync("n1")));
 
-        dump.Needs.Add(new("shop/wbe", 1));
+        dump.Needs.Add(new("shop/web", 4));
+        Assert.EndsWith("has fewer than 4 pods", (await Assert.ThrowsAsync<ClusterException>(() => dump.RehearseAsync("n1"))).Message,
+            StringComparison.Ordinal);
+
+        dump.Needs[^1] = new("shop/wbe", 1);
         var error = await Assert.ThrowsAsync<ClusterException>(() => dump.RehearseAsync("n1"));
         Assert.Equal("--need: the copy has no workload \"shop/wbe\"", error.Message);
     }

@@ -40,6 +40,16 @@ public sealed class HeldDrainTests
     }
 
     [Fact]
+    public async Task No_operator_moves_the_pods_of_a_Deployment()
+    {
+        var dump = new Dump().Set("ReplicaSet", "db", "n1 n2").Add(OperatorsBudget("db", "minAvailable: 80%"));
+
+        await dump.RehearseAsync("n1", isDrain: true);
+
+        Assert.Equal([Blocks], dump.Findings);
+    }
+
+    [Fact]
     public async Task A_virtual_machine_migrates_to_a_new_pod()
     {
         var dump = new Dump().Pod("VirtualMachineInstance", "db", 0, "n1", Spec()).Add(OperatorsBudget("db", "minAvailable: 1"));

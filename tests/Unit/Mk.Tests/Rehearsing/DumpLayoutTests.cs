@@ -38,6 +38,10 @@ public sealed class DumpLayoutTests : DumpSamples
     }
 
     [Fact]
+    public void Nodes_whose_names_are_masked_are_refused() => AssertRefused(
+        Write("dump.json", """{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "***HIDDEN***"}}"""), "masks the names of nodes");
+
+    [Fact]
     public void A_dump_that_ends_in_a_log_is_read_as_far_as_it_goes()
     {
         var copy = Read(Write("dump.txt", $"{Node}\n{Pod("a")}\n{LogStart}started\n"));

@@ -60,6 +60,17 @@ public sealed class ComparisonTests
         Assert.Equal(isRace, new Choices(states).In(states[1], new Expectation(states[0]), countsObjects: true).Any());
     }
 
+    [Fact]
+    public void A_random_key_does_not_hide_a_rare_condition()
+    {
+        static State With(params string[] paths) => new([new("widgets", "", "a", paths.ToDictionary(path => path, _ => "true"))]);
+
+        State[] states = [With("metadata.labels.abc"), With("metadata.labels.def", "status.degraded"), With("metadata.labels.ghi")];
+
+        Assert.Equal(["widgets a: status.degraded is true, expected nothing"],
+            new Choices(states).In(states[1], new Expectation(states[0]), countsObjects: true).ToList().Lines());
+    }
+
     [Theory]
     [InlineData("a hunter\"2, b", "a <secret>, b")]
     [InlineData("hunter\\\"2 hunter%222 aHVudGVyIjI=", "<secret> <secret> <secret>")]

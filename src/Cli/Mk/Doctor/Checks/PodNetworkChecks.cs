@@ -54,7 +54,8 @@ internal static class PodNetworkChecks
             return new Finding($"large packets ({path.Mtu} bytes) do not get {way}",
                 $"Small ones do, so the MTU {link} is probably lower than that of the machines' network devices. "
                     + "Connections open, and hang as soon as they carry much data.",
-                "give the network devices of both machines the MTU of the path, run `mk upgrade` on them, and restart their pods");
+                "give the network devices of both machines the MTU of the path, run `mk upgrade` on them, and restart their pods")
+            { Part = Part.PacketSize };
         }
 
         return path.Route switch

@@ -9,7 +9,8 @@ namespace MiniKube.Cli.Mk.Doctor.Checks;
 /// <summary>What each machine finds wrong with its own pods. A pod without a probe stays Ready through all of it.</summary>
 internal static class SandboxChecks
 {
-    public static IEnumerable<Finding> AreIntact(Facts facts) => [.. CutOff(facts), .. Stopped(facts), .. WithoutVolume(facts)];
+    public static IEnumerable<Finding> AreIntact(Facts facts) =>
+        [.. CutOff(facts), .. Stopped(facts), .. WithoutVolume(facts), .. WithoutLogs(facts)];
 
     public static string? Uninspected(Facts facts)
     {
@@ -53,6 +54,14 @@ internal static class SandboxChecks
         select new Finding($"the pod {each.Pod.Key} on {each.Node} has lost its volume at {Advice.Quote(each.Fault.Path)}",
             "The folder has been deleted on the machine, so the pod can neither read nor create files there.",
             Restart([each.Pod], facts)).Of(each.Pod);
+
+    private static IEnumerable<Finding> WithoutLogs(Facts facts) =>
+        from pod in facts.PodsWithoutLogs
+        let node = pod.Spec!.NodeName!
+        select new Finding($"the logs of pods on {node} are gone, such as that of {pod.Key}",
+            "Their folder has been moved or deleted on the machine, so `kubectl logs` shows nothing, and new lines are lost.",
+            $"put the folder back, or wait a minute for the kubelet to begin new logs; if it does not: {facts.On(node)}mk logs "
+                + facts.Kind.KubeletLog(node)).Of(pod);
 
     /// <summary>A node speaks only for its own pods.</summary>
     private static IEnumerable<(string Node, Pod Pod, PodFault Fault)> Faults(Facts facts, PodFaultKind kind) =>

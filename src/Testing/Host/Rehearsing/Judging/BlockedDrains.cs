@@ -84,6 +84,9 @@ internal sealed class BlockedDrains(FaultRun run, CopyFacts facts)
     /// <summary>Whether the budget is an operator's, and a pod on another node can take over.</summary>
     private bool CanBeMoved(Pod blocked, PodDisruptionBudget budget)
     {
+        // The pods of a Deployment are all alike, so no operator moves a role between them.
+        if (blocked.ControllerRef?.Kind == "ReplicaSet") return false;
+
         // KubeVirt migrates a machine to a new pod, and Longhorn has a pod of its own for each node.
         var hasSuccessor = CopySnapshot.OwnerReferenceOf(blocked)?.Kind is "VirtualMachineInstance" or "InstanceManager";
         if (!hasSuccessor && !facts.Needs.IsOperators(budget)) return false;
@@ -103,7 +106,7 @@ internal sealed class BlockedDrains(FaultRun run, CopyFacts facts)
             return "Fix its pods that are not ready, or give the budget unhealthyPodEvictionPolicy: AlwaysAllow.";
         if (!AllServe(budget)) return "Fix the pods of the budget that are not ready.";
         if (budget.Status?.ExpectedPods == 0) return "The budget counts no pods without a controller, so give it a number as minAvailable.";
-        if (facts.Needs.IsOperators(budget)) return "Let its operator run another instance on another node, or turn the budget off there.";
+        if (facts.Needs.IsOperators(budget)) return "In its operator's settings, add an instance on another node, or relax the budget.";
         if (run.Held.LacksController(blocked)) return "Run more instances, or relax the budget.";
 
         var replicas = run.Held.PodsOf(budget).Count();

@@ -49,6 +49,9 @@ internal sealed class DrainHazards(FaultRun run, CopyFacts facts, string workloa
             $"{scaler.Spec?.ScaleTargetRef?.Kind} {scaler.Namespace}/{scaler.Spec?.ScaleTargetRef?.Name}" == workload);
         if (scaler is null || facts.Needs.BudgetsOf(workload) is not [{ Status.DisruptionsAllowed: > 0 } budget]) return null;
 
+        // Without the controller, the copy has a fixed count in place of the budget's real rule.
+        if (run.Before.LacksController(_drained[0])) return null;
+
         var minimum = Math.Max(1, scaler.Spec!.MinReplicas ?? 1);
         var surplus = facts.Original.Workloads[workload].OrderByDescending(facts.Original.Serves).Skip(minimum);
         var left = facts.Original.PodsOf(budget).ExceptBy(surplus.Select(pod => pod.Uid), pod => pod.Uid).ToList();

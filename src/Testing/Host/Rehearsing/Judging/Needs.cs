@@ -26,7 +26,7 @@ internal sealed class Needs
     private readonly Dictionary<string, int> _stated = new(StringComparer.Ordinal);
 
     /// <param name="stated">If several name one workload, the last counts.</param>
-    /// <exception cref="ClusterException">A stated need names no workload.</exception>
+    /// <exception cref="ClusterException">A stated need names no workload with that many pods.</exception>
     public Needs(CopySnapshot original, IEnumerable<StatedNeed>? stated = null)
     {
         _original = original;
@@ -34,7 +34,9 @@ internal sealed class Needs
         {
             var named = original.Workloads.Select(pods => pods.Key).Where(workload => Names(need.Workload, workload)).ToList();
             if (named.Count == 0) throw new ClusterException($"--need: the copy has no workload \"{need.Workload}\"");
-            foreach (var workload in named) _stated[workload] = need.Pods;
+            if (named.TrueForAll(workload => original.Workloads[workload].Count() < need.Pods))
+                throw new ClusterException(FormattableString.Invariant($"--need: \"{need.Workload}\" has fewer than {need.Pods} pods"));
+            foreach (var workload in named) _stated[workload] = Math.Min(need.Pods, original.Workloads[workload].Count());
         }
     }
 

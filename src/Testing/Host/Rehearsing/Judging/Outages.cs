@@ -61,6 +61,8 @@ internal sealed class Outages(FaultRun run, CopyFacts facts)
             ? Invariant($"Replace its budget by one that selects only its pods and keeps at least {need.Pods} of them ready.")
             : "Give it a PodDisruptionBudget with maxUnavailable: 1.";
         if (run.Before.LacksController(pod) && !hasBudget) advice = "Give it a PodDisruptionBudget whose minAvailable leaves one pod free.";
+        if (need.IsGuess && facts.Needs.BudgetsOf(workload).Exists(facts.Needs.IsOperators))
+            advice = "If it needs no majority, state its need with --need. Otherwise let its operator make a stricter budget.";
 
         // A budget would wait forever for a new pod that cannot start.
         if (new MissingPods(run, facts, run.During).ExplainNewPods(workload) is { } obstacle)
