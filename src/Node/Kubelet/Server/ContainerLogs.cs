@@ -18,7 +18,7 @@ public sealed class ContainerLogs(ContainerLookup lookup, IContainerRuntime runt
             {
                 // As in Kubernetes, the error takes the place of the log.
                 var error = $"failed to try resolving symlinks in path \"{container.LogPath}\": no such file or directory";
-                if (container.IsRunning) await http.Response.WriteAsync(error, ct);
+                if (await IsRunningAsync(container.Id, ct)) await http.Response.WriteAsync(error, ct);
                 return;
             }
 
