@@ -151,7 +151,7 @@ public sealed partial class MachineViewsTests
         var own = Of(M1) with { Now = DateTimeOffset.UtcNow, CertificateFiles = CertificateFiles.Read(paths) };
         Directory.Delete(paths.Root, recursive: true);
 
-        Advises(own with { Api = null, ApiFailure = "no certificate" }, $"✗ {paths.Pki} is missing", "put that folder back", "mk reset");
+        Advises(own, $"✗ {paths.Pki} is missing", "put that folder back", "mk reset");
         Advises(Of(M1, M2, M3 with { Failure = MachineStatus.EndsHandshake }), "✗ the agent of m3", "`sudo mk doctor` on m3", "mk stop");
     }
 

@@ -93,6 +93,7 @@ internal static class FactsReader
         deadline.CancelAfter(Limit);
         var reading = ObjectReader.ReadAsync(cluster, isBrief, deadline.Token);
         var files = Task.Run(() => CertificateFiles.Read(cluster.Paths), cancellationToken);
+        var packages = Task.Run(() => cluster.Kind.Doctor().FindPackageChanges(cluster, includesUpgrades: !isBrief), cancellationToken);
         var standing = cluster.Kind.Lifecycle.IdentifyAsync(cluster.Spec, cluster.Paths, cancellationToken);
         var survey = await cluster.Kind.Doctor().SurveyAsync(cluster, sample, time, cancellationToken);
         var processes = survey?.Processes ?? await cluster.Monitor.ReadStatusAsync(sample, cancellationToken);
@@ -117,7 +118,7 @@ internal static class FactsReader
             Machine = cluster.Kind.Doctor().ReadMachine(cluster.Spec) with
             {
                 Standing = await standing,
-                PackageChanges = cluster.Kind.Doctor().FindPackageChanges(cluster, includesUpgrades: !isBrief),
+                PackageChanges = await packages,
             },
             ControlPlane = Advice.List(ControlPlaneList.Load(cluster.Paths).Machines.Select(m => $"{m.Name} ({m.Address})")),
             Unfinished = MachineFolder.IsJoining(cluster.Paths) ? null : UnfinishedChange.Describe(cluster.Paths),

@@ -23,10 +23,16 @@ public sealed class MetricsText(string text)
     }
 
     /// <summary>The series of a metric that has labels, with the text of these.</summary>
-    internal IEnumerable<(string Labels, double Value)> Series(string name) =>
-        from line in text.Split('\n')
-        where line.StartsWith(name + "{", StringComparison.Ordinal)
-        let parts = line[(name.Length + 1)..].Split("} ")
-        where parts.Length == 2
-        select (parts[0], double.TryParse(parts[1], CultureInfo.InvariantCulture, out var value) ? value : 0);
+    internal List<(string Labels, double Value)> Series(string name)
+    {
+        List<(string, double)> series = [];
+        var start = name + "{";
+        foreach (var line in text.AsSpan().EnumerateLines())
+        {
+            if (line.StartsWith(start, StringComparison.Ordinal) && line[start.Length..].ToString().Split("} ") is [var labels, var number])
+                series.Add((labels, double.TryParse(number, CultureInfo.InvariantCulture, out var value) ? value : 0));
+        }
+
+        return series;
+    }
 }

@@ -33,7 +33,8 @@ internal static class IdentityChecks
         where file.Damaged is not null
         select new Finding($"{file.Damaged} is {(file.IsLostFolder ? "missing" : "damaged")}",
             "The processes that need it cannot start, or cannot connect.",
-            file.IsLostFolder ? ClusterKeys.HowToRegain : facts.Kind.CertificateFix(file, facts)).At(facts.OwnPlaces());
+            file.IsLostFolder ? ClusterKeys.HowToRegain : facts.Kind.CertificateFix(file, facts))
+        { Role = file.IsLostFolder ? Role.Harm : null }.At(facts.OwnPlaces());
 
     private static Finding Copy(Facts facts) => new(
         $"this machine is a copy of {facts.Plan.NodeName(1)}, which runs at {facts.Plan.NodeIp(1)}",
