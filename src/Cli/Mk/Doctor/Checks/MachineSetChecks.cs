@@ -72,12 +72,17 @@ internal static class MachineSetChecks
             "install the same package on all machines, and type on one after the other, the control plane first: mk upgrade");
     }
 
-    /// <summary>An agent that ends the handshake runs and can be reached, so a restart would not help.</summary>
-    private static string AgentFix(MachineStatus machine, Facts facts) =>
-        machine.Failure.Contains(MachineStatus.EndsHandshake, StringComparison.Ordinal)
-            ? $"look for a certificate that is missing or damaged, with `sudo mk doctor` on {machine.Name}"
-            : $"on {machine.Name}: sudo mk stop agent && sudo mk start agent; "
-                + $"if that does not help, let its firewall accept TCP port {MachineSpec.AgentPort} from {facts.OwnName}";
+    private static string AgentFix(MachineStatus machine, Facts facts)
+    {
+        // An agent that ends the handshake runs and can be reached, so a restart would not help.
+        if (machine.Failure.Contains(MachineStatus.EndsHandshake, StringComparison.Ordinal))
+            return $"look for a certificate that is missing or damaged, with `sudo mk doctor` on {machine.Name}";
+
+        // `mk stop` fails for an agent that does not run.
+        var stop = machine.Failure.Contains("connection refused", StringComparison.Ordinal) ? "" : "sudo mk stop agent && ";
+        return $"on {machine.Name}: {stop}sudo mk start agent; "
+            + $"if that does not help, let its firewall accept TCP port {MachineSpec.AgentPort} from {facts.OwnName}";
+    }
 
     private static string ReadyMessage(string node, Facts facts) =>
         facts.Objects?.Nodes.FirstOrDefault(n => n.Name == node)?.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Message
