@@ -10,7 +10,7 @@ internal static class Redaction
         "command", "args", "env", "envFrom", "workingDir", "lifecycle", "livenessProbe", "readinessProbe", "startupProbe", "volumeMounts",
         "volumeDevices", "ephemeralContainers", "imagePullSecrets", "containerStatuses", "initContainerStatuses",
         "ephemeralContainerStatuses", "managedFields", "images", "parameters", "volumeAttributes", "mountOptions", "options", "config",
-        "hostAliases", "dnsConfig", "caBundle",
+        "hostAliases", "dnsConfig", "caBundle", "metrics", "behavior", "targetCPUUtilizationPercentage",
     };
 
     /// <summary>Users choose the keys of these maps.</summary>
@@ -40,7 +40,10 @@ internal static class Redaction
         }
 
         if (node is not JsonObject members) return;
-        if ($"{members["kind"]}" == "HorizontalPodAutoscaler") KeepOnlyRange(members);
+
+        // Only the target and the range of an autoscaler are the same in all versions of the kind.
+        if ($"{members["kind"]}" == "HorizontalPodAutoscaler") members.Remove("status");
+
         foreach (var (name, value) in members.ToList())
         {
             if (Dropped.Contains(name)) members.Remove(name);
@@ -51,14 +54,6 @@ internal static class Redaction
             else if (name == "dnsPolicy" && $"{value}" == "None") members[name] = "Default"; // None is not valid without a dnsConfig.
             if (!Maps.Contains(name)) Apply(members[name]);
         }
-    }
-
-    /// <summary>The target and the range are the same in all versions of the kind.</summary>
-    private static void KeepOnlyRange(JsonObject autoscaler)
-    {
-        autoscaler.Remove("status");
-        foreach (var name in (string[])["metrics", "behavior", "targetCPUUtilizationPercentage"])
-            (autoscaler["spec"] as JsonObject)?.Remove(name);
     }
 
     /// <summary>The user, the path and the query of a webhook's URL can hold a token.</summary>

@@ -94,8 +94,11 @@ internal sealed class RehearsalReport(string source, IReadOnlyList<string> workl
             if (UntriedFaults.Count > 0)
                 return $"Not finished: {Report.Count(Findings.Count, "finding")}, and {Report.Count(UntriedFaults.Count, "fault")} untried";
 
+            if (Findings.Count == 0 && DownAlready.Count > 0)
+                return $"No findings, but {Report.Count(DownAlready.Count, "workload")} down already";
+
             if (Findings.Count == 0)
-                return DownAlready.Count == 0 ? "No findings" : $"No findings, but {Report.Count(DownAlready.Count, "workload")} down already";
+                return "No findings";
 
             var accepted = Findings.Count(finding => finding.IsAccepted);
             var all = Report.Count(Findings.Count, "finding");

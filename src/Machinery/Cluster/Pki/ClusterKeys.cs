@@ -81,8 +81,8 @@ public static class ClusterKeys
         if (!File.Exists(keyFile)) PemFiles.WritePrivate(keyFile, NewKey() + "\n");
         var key = File.ReadAllText(keyFile).Trim();
         if (key.Trim('\0').Length == 0)
-            throw new ClusterException($"{keyFile} is empty; write the recovery key into it, which every other machine of the control plane "
-                + "has too. Without the file, a new key is created, which opens only later backups");
+            throw new ClusterException($"{keyFile} is empty; write the recovery key into it, which every other machine of the control "
+                + "plane has too. Without the file, a new key is created, which opens only later backups");
         if (File.Exists(file) && Open(File.ReadAllBytes(file), key)?.SequenceEqual(Read(paths)) == true) return key;
         WriteSealed(file, Seal(paths, key));
         return key;

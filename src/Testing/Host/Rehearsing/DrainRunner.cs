@@ -19,7 +19,7 @@ internal sealed class DrainRunner(CopyCluster cluster, CopyFacts facts, IEnumera
     private readonly StartingPods _starting = new(facts);
     private readonly NodeReplacement _replacement = new(cluster);
 
-    /// <summary>The UIDs of the pods that replace forced ones. They block where the dump has no such pod, so that is not recorded.</summary>
+    /// <summary>The UIDs of the pods that replace forced ones. The dump has no such pod, so their blocks are not recorded.</summary>
     private readonly HashSet<string> _displaced = new(StringComparer.Ordinal);
     private CopySnapshot _before = facts.Original;
 

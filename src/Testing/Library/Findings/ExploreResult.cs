@@ -36,7 +36,7 @@ public sealed class ExploreResult
     /// once, as a random password is, it must still stay the same within each run.</summary>
     public IReadOnlyList<string> Noise { get; internal init; } = [];
 
-    /// <summary>The kinds of fault that were not tried, each with the reason, as in <c>conflict: no write of the operator …</c>.</summary>
+    /// <summary>The kinds of fault that were not tried, with the reason, as in <c>conflict: no write of the operator …</c>.</summary>
     public IReadOnlyList<string> NotApplied { get; internal init; } = [];
 
     /// <summary>What is not a finding but deserves a look: the operator has ended by itself, has lacked a permission, has ignored a step,

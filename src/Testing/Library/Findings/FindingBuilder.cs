@@ -47,7 +47,8 @@ internal sealed class FindingBuilder(Experiment experiment)
             BadRun = run.Record,
             Symptoms = [.. damage.Distinct().Select(line => new Symptom(FaultChoice.WithoutFaults, line))],
             Note = $"{HowLongItLasted(Options.Patience)}\n"
-                + $"Otherwise this is a race: in the operator, or in a scenario that does not wait for it. If it is intended, use {ignore}.",
+                + "Otherwise this is a race: in the operator, or in a scenario that does not wait for it. "
+                + $"If it is intended, use {ignore}.",
             Wording = Options.Wording,
             Accepts = Options.Accepts,
         };

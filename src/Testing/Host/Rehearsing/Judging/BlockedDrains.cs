@@ -73,7 +73,8 @@ internal sealed class BlockedDrains(FaultRun run, CopyFacts facts)
         if (!isStrict || !CanBeMoved(blocked, budget)) return block with { IsCertain = true };
 
         return new(Budget, "Drains that wait for an operator",
-            $"The operator's budget {budget.Key} allows no eviction. Another pod can take over, and the copy has no operator to arrange that",
+            $"The operator's budget {budget.Key} allows no eviction. "
+            + "Another pod can take over, and the copy has no operator to arrange that",
             "Check that the operator moves the pod when its node is cordoned. If it does, accept this finding.")
         {
             IsCertain = true,
