@@ -86,7 +86,9 @@ public sealed class OperatorSearchTests : IAsyncLifetime
 
         await finding.Locator("details.log summary").ClickAsync();
         var log = await finding.Locator("details.log pre").InnerTextAsync();
-        Assert.Equal(2, log.Split('\n').Count(line => line.Contains($"starting {Markup} with ", StringComparison.Ordinal)));
+
+        // The operator starts, starts again after the crash, and is restarted to see whether that heals the damage.
+        Assert.Equal(3, log.Split('\n').Count(line => line.Contains($"starting {Markup} with ", StringComparison.Ordinal)));
         Assert.Contains("webhook: orders gets the default version", log, StringComparison.Ordinal);
         Assert.Contains("reconciled billing", log, StringComparison.Ordinal);
         Assert.Equal(0, await page.Locator("#injected").CountAsync());

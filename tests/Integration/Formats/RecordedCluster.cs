@@ -107,6 +107,8 @@ internal sealed class RecordedCluster : IAsyncDisposable
             File.Delete(Path.ChangeExtension(file, "key"));
         }
 
+        // A folder that has an administrator's certificate has lost its authority, and would get no new one.
+        File.Delete(Paths.AdminKubeconfig);
         Paths.CreateFolders();
         new ClusterPki(Paths, TimeProvider.System).Renew(plan);
     }
