@@ -1,6 +1,8 @@
+using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.ControlPlane.ApiServer.Printing;
@@ -28,7 +30,20 @@ public abstract class TablePrinter
 /// <summary>A printer over the typed record.</summary>
 public abstract class TablePrinter<T> : TablePrinter
 {
-    public sealed override void Print(ReadOnlySpan<byte> json, TableCells cells) => Print(ApiJson.Deserialize<T>(json), cells);
+    /// <summary>The members that the columns depend on; the record lacks all others. Null decodes the whole object.</summary>
+    protected virtual JsonExcerpt? Excerpt => null;
+
+    public sealed override void Print(ReadOnlySpan<byte> json, TableCells cells)
+    {
+        if (Excerpt is not null)
+        {
+            var excerpt = new ArrayBufferWriter<byte>(1024);
+            Excerpt.Write(json, excerpt);
+            json = excerpt.WrittenSpan;
+        }
+
+        Print(ApiJson.Deserialize<T>(json), cells);
+    }
 
     protected abstract void Print(T obj, TableCells cells);
 }

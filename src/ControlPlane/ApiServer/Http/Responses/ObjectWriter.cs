@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Objects.Protections;
 using MiniKube.ControlPlane.ApiServer.Printing;
 using MiniKube.ControlPlane.ApiServer.Requests;
+using MiniKube.Machinery.Api;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Responses;
 
@@ -55,7 +56,7 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ResponseFormat for
         for (int i = 0; i < Printer.Columns.Count; i++)
             output.Write(i == 0 ? "\"\""u8 : ",\"\""u8);
         output.Write("],\"object\":"u8);
-        output.Write(RowObject(json));
+        WriteRowObject(output, json);
         output.Write("}"u8);
         output.Write(ListEnd);
     }
@@ -116,7 +117,8 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ResponseFormat for
         output.Write("{\"kind\":\"PartialObjectMetadata\",\"apiVersion\":\"meta.k8s.io/"u8);
         output.Write(format.IsBeta ? "v1beta1"u8 : "v1"u8);
         output.Write("\",\"metadata\":"u8);
-        output.Write(JsonMember.Metadata(json));
+        ReadOnlySpan<byte> metadata = JsonExcerpt.Member(json, "metadata"u8);
+        output.Write(metadata.IsEmpty ? "{}"u8 : metadata);
         output.Write("}"u8);
     }
 
@@ -154,24 +156,21 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ResponseFormat for
 
     private void WriteRow(IBufferWriter<byte> output, byte[] json)
     {
-        using var writer = new Utf8JsonWriter(output, JsonText.Compact);
-        writer.WriteStartObject();
-        writer.WriteStartArray("cells"u8);
+        using var cells = JsonBuffer.Rent();
+        cells.Writer.WriteStartArray();
         if (json.Length > LargeBytes)
-            LongWork.Printing.InTurn(LongWork.NamespaceOf(json), () => Print(writer, json));
+            LongWork.Printing.InTurn(LongWork.NamespaceOf(json), () => Print(cells.Writer, json));
         else
-            Print(writer, json);
-        writer.WriteEndArray();
-        if (include != IncludeObject.None)
-        {
-            writer.WritePropertyName("object"u8);
-            writer.WriteRawValue(RowObject(json), skipInputValidation: true);
-        }
+            Print(cells.Writer, json);
+        cells.Writer.WriteEndArray();
+        output.Write("{\"cells\":"u8);
+        output.Write(cells.Written);
+        output.Write(",\"object\":"u8);
+        if (include == IncludeObject.None)
+            output.Write("null"u8);
         else
-        {
-            writer.WriteNull("object"u8);
-        }
-        writer.WriteEndObject();
+            WriteRowObject(output, json);
+        output.Write("}"u8);
     }
 
     /// <summary>An object that its printer cannot read still gets a row, with its name.</summary>
@@ -191,12 +190,11 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ResponseFormat for
         }
     }
 
-    private ReadOnlySpan<byte> RowObject(byte[] json)
+    private void WriteRowObject(IBufferWriter<byte> output, byte[] json)
     {
         if (include == IncludeObject.Object)
-            return json;
-        var partial = new ArrayBufferWriter<byte>();
-        WritePartial(partial, json);
-        return partial.WrittenSpan;
+            output.Write(json);
+        else
+            WritePartial(output, json);
     }
 }

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Printing;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using static MiniKube.ControlPlane.ApiServer.Printing.TableColumns;
@@ -20,6 +21,17 @@ public sealed class PodTable : TablePrinter<Pod>
         Wide("Nominated Node", "Node where room is being made for the pod."),
         Wide("Readiness Gates", "Readiness gates that are true, of all gates."),
     ];
+
+    protected override JsonExcerpt Excerpt { get; } = new(
+    [
+        "metadata.name", "metadata.creationTimestamp", "metadata.deletionTimestamp",
+        "spec.nodeName", "spec.readinessGates", "spec.containers.name", "spec.initContainers.name", "spec.initContainers.restartPolicy",
+        "status.phase", "status.reason", "status.nominatedNodeName", "status.podIP", "status.podIPs",
+        "status.conditions.type", "status.conditions.status", "status.conditions.reason",
+        .. from list in (string[])["containerStatuses", "initContainerStatuses"]
+           from member in (string[])["name", "state", "lastState", "ready", "started", "restartCount"]
+           select $"status.{list}.{member}",
+    ]);
 
     protected override void Print(Pod pod, TableCells cells)
     {

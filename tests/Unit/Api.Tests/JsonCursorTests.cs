@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using MiniKube.Machinery.Api.Protobuf;
+using MiniKube.Machinery.Api;
 
-namespace MiniKube.Api.Tests.Protobuf;
+namespace MiniKube.Api.Tests;
 
 public sealed class JsonCursorTests
 {

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
 using System.Text.Json;
 
-namespace MiniKube.Machinery.Api.Protobuf;
+namespace MiniKube.Machinery.Api;
 
 /// <summary>Finds the tokens of JSON that is known to be valid, such as that of the caches. It is much faster than
 /// <see cref="Utf8JsonReader"/>, because it checks nothing. The name of a member is a string token.</summary>
@@ -68,6 +68,9 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> json)
         }
         _end = at;
     }
+
+    /// <summary>Whether the current string has this value.</summary>
+    public readonly bool Is(ReadOnlySpan<byte> text) => IsEscaped ? Reader().ValueTextEquals(text) : Content.SequenceEqual(text);
 
     /// <summary>A reader at the current token, to convert its value.</summary>
     public readonly Utf8JsonReader Reader()
