@@ -48,6 +48,7 @@ build_deb() { # architecture, folder
   mkdir -p "$tree"/{DEBIAN,usr/lib}
   cp -al "$2" "$tree/usr/lib/$name"
   link "../lib/$name/mk" "$tree/usr/bin/mk"
+  link "../../../lib/$name/alerts" "$share/doc/$name/alerts"
   link "../../../lib/$name/examples" "$share/doc/$name/examples"
   link "../../../lib/$name/docs" "$share/doc/$name/docs"
   link "../../../lib/$name/CHANGELOG.md" "$share/doc/$name/CHANGELOG.md"

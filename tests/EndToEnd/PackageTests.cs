@@ -43,6 +43,7 @@ public sealed class PackageTests(PackageFixture packages) : IDisposable
         (await RunAsync($"{alone} minikube-mk/mk status --state none")).MustFail().MustSay("`minikube-mk/mk up`");
         (await RunAsync("cd minikube-mk; grep -l mk completions/mk.bash completions/_mk completions/mk.fish; cat examples/web.yaml"))
             .MustSucceed().MustSay("mk.bash").MustSay("_mk").MustSay("mk.fish");
+        (await RunAsync("cd minikube-mk/alerts; cat prometheus.yaml rules.yaml")).MustSucceed().MustSay("ControlPlaneFrozen");
     }
 
     private async Task CheckFormAsync()
