@@ -102,9 +102,19 @@ public sealed partial class ConsensusHost
             if (!Leader.IsLeader || _completion.Task.IsCompleted) return;
             RaftStatus status = await DescribeAsync(CancellationToken.None);
             ulong successor = Successors.Best(status, MemberId, except: _withoutRoom);
-            if (successor != 0) await TransferLeadershipAsync(successor, "it is stopping", CancellationToken.None);
+            if (successor == 0) return;
+
+            // If the whole cluster is being stopped, the successor goes away without taking over.
+            using var gone = new CancellationTokenSource();
+            void CheckSuccessor(object? _)
+            {
+                if (!_peers.IsConnected(successor)) gone.Cancel();
+            }
+
+            await using ITimer checks = _options.Time.CreateTimer(CheckSuccessor, null, _options.TickInterval, _options.TickInterval);
+            await TransferLeadershipAsync(successor, "it is stopping", gone.Token);
         }
-        catch (ConsensusException)
+        catch (Exception e) when (e is ConsensusException or OperationCanceledException)
         {
             // The cluster elects a leader instead.
         }

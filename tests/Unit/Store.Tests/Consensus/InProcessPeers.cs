@@ -25,6 +25,8 @@ internal sealed class InProcessNetwork
             return Task.CompletedTask;
         }
 
+        public bool IsConnected(ulong memberId) => !network.Isolated.ContainsKey(memberId);
+
         public void Send(Message message)
         {
             ulong self = _self!.MemberId;
