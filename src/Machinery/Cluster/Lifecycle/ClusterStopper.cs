@@ -7,7 +7,7 @@ using MiniKube.Machinery.Cluster.Processes;
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 
 /// <summary>
-/// Stops exactly what <see cref="ClusterStarter"/> started, nodes first, and then removes whatever is left of it on the machine.
+/// Stops exactly what <see cref="ClusterStarter"/> started, clients first, and then removes whatever is left of it on the machine.
 /// </summary>
 internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods, Progress progress)
 {
@@ -17,12 +17,10 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
     {
         // An interrupted wipe may have deleted it.
         Directory.CreateDirectory(cluster.Paths.Run);
-        await StepAsync("node agents", kind => kind is ProcessKind.Kubelet or ProcessKind.Proxy or ProcessKind.Agent, cancellationToken)
-            .ConfigureAwait(false);
-        await progress.StepAsync("pods", () => RemovePodsAsync(cancellationToken), n => $"{n} removed").ConfigureAwait(false);
-        await StepAsync("control plane", kind => kind is not (ProcessKind.Containerd or ProcessKind.Store),
-            cancellationToken).ConfigureAwait(false);
-        await StepAsync("store, runtimes", _ => true, cancellationToken).ConfigureAwait(false);
+
+        // Leaders release their Leases when they stop, and would wait for an API server that is gone.
+        await StepAsync("components", IsApiClient, cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(StopNodesAsync(cancellationToken), StopServersAsync(cancellationToken)).ConfigureAwait(false);
     }
 
     /// <param name="removeNetwork">Is not called if the network of the machine belongs to another cluster.</param>
@@ -44,14 +42,33 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
         LocalMachine.Release();
     }
 
-    private Task<int> StepAsync(string name, Func<ProcessKind, bool> includes, CancellationToken cancellationToken) =>
+    private static bool IsApiClient(ProcessSpec process) => process.StaticPod is null
+        && process.Kind is ProcessKind.Kubelet or ProcessKind.Proxy or ProcessKind.Agent or ProcessKind.Console
+            or ProcessKind.Scheduler or ProcessKind.ControllerManager or ProcessKind.CloudControllerManager;
+
+    /// <summary>Static pods end with the other pods of their node.</summary>
+    private static bool EndsWithPods(ProcessSpec process) => process.Kind == ProcessKind.Containerd || process.StaticPod is not null;
+
+    private async Task StopNodesAsync(CancellationToken cancellationToken)
+    {
+        await progress.StepAsync("pods", () => RemovePodsAsync(cancellationToken), n => $"{n} removed").ConfigureAwait(false);
+        await StepAsync("runtimes", EndsWithPods, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task StopServersAsync(CancellationToken cancellationToken)
+    {
+        await StepAsync("API", p => !EndsWithPods(p) && p.Kind != ProcessKind.Store, cancellationToken).ConfigureAwait(false);
+        await StepAsync("store", p => !EndsWithPods(p), cancellationToken).ConfigureAwait(false);
+    }
+
+    private Task<int> StepAsync(string name, Func<ProcessSpec, bool> includes, CancellationToken cancellationToken) =>
         progress.StepAsync(name, async () =>
         {
             var stopped =
-                await Task.WhenAll(cluster.Processes.Where(p => includes(p.Spec.Kind)).Select(p => p.StopAsync(Grace, cancellationToken)))
+                await Task.WhenAll(cluster.Processes.Where(p => includes(p.Spec)).Select(p => p.StopAsync(Grace, cancellationToken)))
                     .ConfigureAwait(false);
             return stopped.Count(wasRunning => wasRunning);
-        }, n => $"{n} processes stopped");
+        }, n => n == 0 ? null : $"{n} stopped");
 
     internal async Task<int> RemovePodsAsync(CancellationToken cancellationToken)
     {
