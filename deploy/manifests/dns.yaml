@@ -84,7 +84,6 @@ spec:
         command: [mk-dns, --cluster-domain=cluster.local]
         env:
         - {name: MK_DNS_MULTI_TENANT, value: "$(MULTI_TENANT)"}
-        - {name: DOTNET_TieredCompilation, value: "1"} # optimizes the code that runs often
         - {name: SSL_CERT_FILE, value: /etc/ssl/certs/ca-certificates.crt}
         ports:
         - {name: dns, containerPort: 53, protocol: UDP}

@@ -131,8 +131,7 @@ template:
       image: $(IMAGE)
       command: [mk-gateway]
       env:
-      # Optimizing the code that runs often, and collecting garbage less often, saves up to half the CPU time of a request.
-      - {name: DOTNET_TieredCompilation, value: "1"}
+      # Collecting garbage less often saves CPU time for each request.
       - {name: DOTNET_GCgen0size, value: "800000"} # hexadecimal: 8 MiB
       - {name: SSL_CERT_FILE, value: /etc/ssl/certs/ca-certificates.crt}
       startupProbe: {httpGet: {path: /readyz, port: 10254}, periodSeconds: 1, failureThreshold: 300}

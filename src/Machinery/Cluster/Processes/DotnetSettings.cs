@@ -6,9 +6,8 @@ namespace MiniKube.Machinery.Cluster.Processes;
 /// benchmarks has the measurements behind them.</summary>
 internal static class DotnetSettings
 {
-    /// <summary>For the processes whose work grows with the cluster. Methods that are called often are compiled again, with all
-    /// optimizations.</summary>
-    public static IReadOnlyDictionary<string, string> Server { get; } = Settings(newObjects: 2 << 20, recompiles: true);
+    /// <summary>For the processes whose work grows with the cluster.</summary>
+    public static IReadOnlyDictionary<string, string> Server { get; } = Settings(newObjects: 2 << 20);
 
     /// <summary>As <see cref="Server"/>, but the old generation is collected while the process runs. With a large heap, a pause for that
     /// would outlast an election timeout.</summary>
@@ -23,8 +22,8 @@ internal static class DotnetSettings
     /// <inheritdoc cref="ApiServer"/>
     public static IReadOnlyDictionary<string, string> Controller { get; } = Adapting(mostNewObjects: 48 << 20);
 
-    /// <summary>For all other processes. Tiered compilation is disabled, so they keep running their precompiled code.</summary>
-    public static IReadOnlyDictionary<string, string> Agent { get; } = Settings(newObjects: 1 << 20, recompiles: false);
+    /// <summary>For all other processes.</summary>
+    public static IReadOnlyDictionary<string, string> Agent { get; } = Settings(newObjects: 1 << 20);
 
     private static Dictionary<string, string> Adapting(int mostNewObjects) => new(Store)
     {
@@ -37,14 +36,14 @@ internal static class DotnetSettings
     };
 
     /// <param name="newObjects">Bytes allocated between two collections. The default is the size of the last-level cache.</param>
-    private static Dictionary<string, string> Settings(int newObjects, bool recompiles) => new()
+    private static Dictionary<string, string> Settings(int newObjects) => new()
     {
         // The runtime reads numbers as hexadecimal.
         ["DOTNET_gcServer"] = "0",
         ["DOTNET_gcConcurrent"] = "0",                                  // no background thread of the collector
         ["DOTNET_GCgen0size"] = newObjects.ToString("x", CultureInfo.InvariantCulture),
         ["DOTNET_GCConserveMemory"] = "5",                              // compact when half of the old heap is holes
-        ["DOTNET_TieredCompilation"] = recompiles ? "1" : "0",
+        ["DOTNET_EnableWriteXorExecute"] = "0",                         // compiled code is mapped once, which saves a tenth of a start
         ["DOTNET_TieredPGO"] = "0",                                     // no instrumented code: fewer methods are compiled twice
         ["DOTNET_EnableDiagnostics"] = "0",                             // no diagnostics socket and no thread for it
         ["MALLOC_ARENA_MAX"] = "2",                                     // native memory: one pool per processor instead of eight
