@@ -98,7 +98,7 @@ case "${1:-}" in
     exit
     ;;
   bench)
-    case "${2:-}" in apiserver | cluster | scale | scheduler | store | testing) build ;; esac
+    case "${2:-}" in apiserver | cluster | scale | scheduler | store | testing | waits) build ;; esac
     run_tool Benchmarks Benchmarks/release/mk-bench "${@:2}"
     ;;
   simulate) run_tool Simulation Simulation.Tests/release/MiniKube.Simulation.Tests "${@:2}" ;;

@@ -56,7 +56,7 @@ internal static class ApiBenchmark
             for (var round = 0; round < options.Rounds; round++) await MeasureInTurnsAsync(columns, options, creates);
         }
 
-        if (options.HasAny("first-list", "list-protobuf", "list-gzip"))
+        if (options.HasAny("first-list", "table", "list-protobuf", "list-gzip"))
             await MeasureInTurnsAsync(columns, options, GoWorkloads.OfListsAsync);
         if (options.HasAny("get", "list", "selector", "pages", "patch", "watch", "watch-protobuf", "create"))
             await MeasureInTurnsAsync(columns, options, load => new ApiWorkloads(load).OfPodsAsync());

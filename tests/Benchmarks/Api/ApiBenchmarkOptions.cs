@@ -11,8 +11,8 @@ internal sealed record ApiBenchmarkOptions : IBenchmarkOptions
 
     private static readonly string[] AllRows =
     [
-        "ready", "cold", "cold-json", "first-list", "list-protobuf", "list-gzip", "get", "list", "selector", "pages", "patch", "watch",
-        "watch-protobuf", "create", "crds",
+        "ready", "cold", "cold-json", "first-list", "table", "list-protobuf", "list-gzip", "get", "list", "selector", "pages", "patch",
+        "watch", "watch-protobuf", "create", "crds",
     ];
 
     [Flag("bundle", ProgramForm.BundleHelp)]

@@ -65,6 +65,13 @@ internal sealed class GoPods(ApiLoad load)
         return listed == _count ? elapsed : throw new InvalidDataException($"the list has {listed} of {_count} pods");
     }
 
+    /// <summary>Reads the rows that <c>kubectl get pods</c> asks for, in one page.</summary>
+    public async Task GetTableAsync()
+    {
+        using var response = await load.Server.OpenAsync(HttpMethod.Get, Pods, gzip: true, table: true);
+        await response.Content.CopyToAsync(Stream.Null);
+    }
+
     /// <summary>Lists the pods, and checks that the response is as long as that of <see cref="CheckedListAsync"/>. Only the list's
     /// resourceVersion may have grown since.</summary>
     public async Task ListAsync(bool gzip)

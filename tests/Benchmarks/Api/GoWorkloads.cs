@@ -7,7 +7,7 @@ namespace MiniKube.Benchmarks.Api;
 internal static class GoWorkloads
 {
     private const int Pods = 5000;
-    private const double ReadyGoal = 10, CreatesGoal = 3.5, FirstListGoal = 6, GetsGoal = 5, ListGoal = 5;
+    private const double ReadyGoal = 10, CreatesGoal = 5, FirstListGoal = 4, TableGoal = 4, GetsGoal = 5, ListGoal = 5;
 
     /// <summary>Starts an empty store and the server together. An unreported round loads their files and warms up this process.</summary>
     public static async IAsyncEnumerable<ApiResult[]> OfStartsAsync(ApiLoad load)
@@ -64,6 +64,9 @@ internal static class GoWorkloads
             await load.Server.StartAsync();
             yield return [new("first list of 5,000 after a restart, protobuf", await pods.CheckedListAsync(), "ms", Goal: FirstListGoal)];
         }
+
+        var tables = load.RoundsAsync("table", () => load.RateAsync("table of 5,000", clients: 1, TableGoal, _ => pods.GetTableAsync()));
+        await foreach (var turn in tables) yield return turn;
 
         if (!load.Options.HasAny("list-protobuf", "list-gzip")) yield break;
         await ApiLoad.EachAsync(Pods, _ => pods.CreateAsync(protobuf: true));

@@ -106,7 +106,7 @@ internal sealed class MeasuredServer(string program, int port, string folder, IE
     /// <exception cref="HttpRequestException">The request was refused.</exception>
     /// <exception cref="InvalidDataException">The response has another type or encoding.</exception>
     public async Task<HttpResponseMessage> OpenAsync(
-        HttpMethod method, string path, HttpContent? body = null, bool protobuf = false, bool gzip = false)
+        HttpMethod method, string path, HttpContent? body = null, bool protobuf = false, bool gzip = false, bool table = false)
     {
         using var request = new HttpRequestMessage(method, path)
         {
@@ -115,6 +115,7 @@ internal sealed class MeasuredServer(string program, int port, string folder, IE
             Content = body,
         };
         if (protobuf) request.Headers.TryAddWithoutValidation("Accept", $"{Protobuf},{Json}");
+        if (table) request.Headers.TryAddWithoutValidation("Accept", $"{Json};as=Table;v=v1;g=meta.k8s.io");
         if (gzip) request.Headers.TryAddWithoutValidation("Accept-Encoding", "gzip");
         var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         var headers = response.Content.Headers;
@@ -128,6 +129,17 @@ internal sealed class MeasuredServer(string program, int port, string folder, IE
                 ? new InvalidDataException($"{problem}, which is not the requested type or encoding")
                 : new HttpRequestException(problem);
         }
+    }
+
+    public void WriteKubeconfig(string file)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        PemFiles.WritePrivate(file, $$"""
+            clusters: [{name: measured, cluster: {server: "https://127.0.0.1:{{port}}", insecure-skip-tls-verify: true} }]
+            users: [{name: admin, user: {token: "{{_token}}"} }]
+            contexts: [{name: measured, context: {cluster: measured, user: admin} }]
+            current-context: measured
+            """);
     }
 
     public async ValueTask DisposeAsync()

@@ -1,7 +1,7 @@
 namespace MiniKube.Benchmarks.Cluster;
 
-/// <summary>The whole cluster on this machine, measured from outside: start, idle cost, a deployment, and each kind of failover.
-/// Then the machines of <c>mk init</c> and <c>mk join</c>.</summary>
+/// <summary>The whole cluster on this machine, measured from outside: idle cost, and each kind of failover.
+/// Then the idle machines of <c>mk init</c> and <c>mk join</c>.</summary>
 internal static class ClusterBenchmark
 {
     private const int FailoverRounds = 3;
@@ -24,22 +24,15 @@ internal static class ClusterBenchmark
         if (options.Only is not ["machines"])
         {
             await using var cluster = new MeasuredCluster(options);
-            Note(await StartMeasurement.FirstAsync(cluster));
-            if (options.Wants("start")) Note(await StartMeasurement.AgainAsync(cluster));
-            if (options.Wants("idle")) await IdleAsync(options.Wants("start") ? "down and up" : "start");
-            if (options.Wants("apply")) Note(await ApplyMeasurement.RunAsync(cluster, options.Example, options.Rounds));
-            if (options.Wants("apply") && options.Wants("idle")) await IdleAsync($"{options.Rounds} deployments");
+            await cluster.MkAsync("up");
+            if (options.Wants("idle"))
+                foreach (var finding in await IdleMeasurement.RunAsync(cluster, TimeSpan.FromSeconds(options.IdleSeconds), "start"))
+                    Note(finding);
             if (options.Wants("failover")) await FailoverAsync(cluster, Note);
             if (options.Wants("kubelet")) Note(await KubeletFailover.RunAsync(cluster));
             foreach (var finding in options.Wants("pods") ? await PodMeasurement.OneByOneAsync(cluster) : []) Note(finding);
             if (options.Wants("scale")) Note(await PodMeasurement.AtOnceAsync(cluster));
             if (options.Wants("services")) Note(await ServiceMeasurement.RunAsync(cluster));
-
-            async Task IdleAsync(string after)
-            {
-                foreach (var finding in await IdleMeasurement.RunAsync(cluster, TimeSpan.FromSeconds(options.IdleSeconds), after))
-                    Note(finding);
-            }
         }
 
         if (options.Wants("machines")) await MachinesMeasurement.RunAsync(options, Note);

@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using System.Globalization;
-using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -10,12 +8,10 @@ namespace MiniKube.Benchmarks.Cluster;
 /// worker. They share no files, because the pages of a shared program would count only half for each.</summary>
 internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
 {
-    private const double MaxInitSeconds = 15;
-    private const double MaxJoinSeconds = 10;
     private const double MaxClusterMegabytes = 250;
     private const double MaxWorkerMegabytes = 130;
 
-    private static readonly string Lab = $"{ClusterBenchmarkOptions.Root}/tests/EndToEnd/Machines/lab";
+    internal static readonly string Lab = $"{ClusterBenchmarkOptions.Root}/tests/EndToEnd/Machines/lab";
 
     /// <summary>What a machine also runs without a cluster.</summary>
     private static readonly string[] SystemPrograms = ["systemd-journald", "systemd-logind", "dbus-daemon"];
@@ -42,17 +38,12 @@ internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
         await LabAsync("install", package);
         var assemblies = await LabAsync("root", "m1", "find /usr/lib/minikube-mk -name mk.dll");
         Console.WriteLine($"{"machines",-10}{(assemblies.Length > 0 ? ProgramForm.Ordinary : ProgramForm.Native)} ({package})");
-        // Or the first writes of the store would wait for the files of the machines.
-        (await Tool.RunAsync("sync", [])).Require();
 
-        var (init, output) = await TimeAsync("mk init, until the node is Ready", "m1", "sudo mk init", MaxInitSeconds);
-        note(init);
+        var output = await LabAsync("run", "m1", "sudo mk init 2>&1");
         note(await IdleAsync("our processes in an idle cluster on one machine (PSS)", "m1", MaxClusterMegabytes));
         await PrintFlushesAsync();
 
-        var join = output.Select(line => line.Split('#')[0].Trim()).First(line =>
-            line.StartsWith("sudo mk join ", StringComparison.Ordinal) && !line.Contains("--control-plane", StringComparison.Ordinal));
-        note((await TimeAsync("mk join, until the worker is Ready", "m2", join, MaxJoinSeconds)).Finding);
+        await LabAsync("run", "m2", JoinCommandIn(output));
         note(await IdleAsync("our processes on an idle worker (PSS)", "m2", MaxWorkerMegabytes));
     }
 
@@ -60,29 +51,9 @@ internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
         ["package", "deb", "--quick", "--output", Folder, "--arch", (await Tool.RunAsync("uname", ["-m"])).Require().Trim()]))
         .Require().Trim();
 
-    /// <summary>The time until the command reports a Ready node. It may go on to wait for the add-ons.</summary>
-    private async Task<(Finding Finding, List<string> Output)> TimeAsync(string what, string machine, string command, double limit)
-    {
-        var (before, begin) = (CpuSeconds(machine), Stopwatch.GetTimestamp());
-        var start = new ProcessStartInfo(Lab, ["run", machine, command + " 2>&1"]) { RedirectStandardOutput = true };
-        start.Environment["MK_LAB"] = Folder;
-        using var process = Process.Start(start)!;
-        List<string> output = [];
-        TimeSpan? ready = null;
-        while (await process.StandardOutput.ReadLineAsync() is { } line)
-        {
-            output.Add(line);
-            if (!line.StartsWith('✓')) continue;
-            await Console.Error.WriteLineAsync(line);
-            if (line.Contains("Ready", StringComparison.Ordinal)) ready ??= Stopwatch.GetElapsedTime(begin);
-        }
-
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0 || ready is null) throw new ClusterException($"{what}: it failed\n{string.Join('\n', output)}");
-        var (seconds, cpu) = (Stopwatch.GetElapsedTime(begin).TotalSeconds, CpuSeconds(machine) - before);
-        var whole = FormattableString.Invariant($"the whole command {seconds:0.0} s, and {cpu:0.0} s of CPU time");
-        return (new Finding(what, ready.Value.TotalSeconds, limit, "s", whole), output);
-    }
+    /// <summary>The command for a worker in the output of <c>mk init</c>.</summary>
+    internal static string JoinCommandIn(string output) => output.Split('\n').Select(line => line.Split('#')[0].Trim()).First(line =>
+        line.StartsWith("sudo mk join ", StringComparison.Ordinal) && !line.Contains("--control-plane", StringComparison.Ordinal));
 
     private async Task<Finding> IdleAsync(string what, string machine, double limit)
     {
@@ -108,8 +79,6 @@ internal sealed class MachinesMeasurement(ClusterBenchmarkOptions options)
 
     private int InitOf(string machine) =>
         int.Parse(File.ReadAllText($"{Folder}/{machine}/pid").Split(' ')[0], CultureInfo.InvariantCulture);
-
-    private double CpuSeconds(string machine) => ProcessTree.CpuSeconds([InitOf(machine), .. ProcessTree.Below(InitOf(machine))]);
 
     private async Task<string> LabAsync(params string[] arguments) =>
         (await Tool.RunAsync("env", [$"MK_LAB={Folder}", Lab, .. arguments])).Require();

@@ -10,7 +10,8 @@ internal sealed record EnvtestPeer(string Etcd, string ApiServer, string Folder)
     private const string ClientUrl = "http://127.0.0.1:32379";
 
     /// <summary>The time until the API server is ready, without making certificates; and the memory of both programs then.</summary>
-    public async Task<(double Seconds, double Megabytes)> MeasureAsync()
+    /// <param name="use">Runs before they are stopped.</param>
+    public async Task<(double Seconds, double Megabytes)> MeasureAsync(Func<MeasuredServer, Task>? use = null)
     {
         var folder = Directory.CreateDirectory(Folder).FullName;
         string[] flags =
@@ -28,7 +29,9 @@ internal sealed record EnvtestPeer(string Etcd, string ApiServer, string Folder)
             await using var server = new MeasuredServer(ApiServer, ApiPort, folder, [ClientUrl]);
             seconds += await server.StartAsync();
             etcd.Refresh();
-            return (seconds, server.ResidentMegabytes + (etcd.WorkingSet64 / (1024.0 * 1024)));
+            var megabytes = server.ResidentMegabytes + (etcd.WorkingSet64 / (1024.0 * 1024));
+            if (use is not null) await use(server);
+            return (seconds, megabytes);
         }
         finally
         {

@@ -20,9 +20,8 @@ internal static class TestingBenchmark
         var mk = Path.Combine(Path.GetDirectoryName(host) ?? "/", "mk");
         await ProgramVersion.PrintAsync("host", host, "mk-testing-host");
         ProgramForm.Print(host, "host");
-        if (options.Parts.Any(part => part is "explore" or "rehearse" or "up" or "get" or "large"))
+        if (options.Parts.Any(part => part is "explore" or "rehearse" or "large"))
             await ProgramVersion.OfAsync("host", mk);
-        if (options.Kubectl.Length > 0) await ProgramVersion.PrintAsync("kubectl", options.Kubectl, "Client Version");
         if (options.Peer.Length > 0) await ProgramVersion.PrintAsync("peer", options.Peer);
         if (options.Peer.Length > 0 || options.Etcd is not null) await ProgramVersion.PrintAsync("etcd", etcd);
         Console.WriteLine(Finding.Heading);
@@ -35,9 +34,6 @@ internal static class TestingBenchmark
             if (options.Parts.Contains("search")) await SearchAsync(host).WaitAsync(Scratch.Interrupted);
             if (options.Parts.Contains("explore")) await new ExploreMeasurement().RunAsync(mk, options.Explore, folder);
             if (options.Parts.Contains("rehearse")) await RehearsalMeasurement.RunAsync(mk, options, folder);
-            var commands = new CommandMeasurement(mk, options.Rounds, Path.Combine(folder, "small"));
-            if (options.Parts.Contains("up")) await commands.UpAsync(peer);
-            if (options.Parts.Contains("get")) await commands.GetAsync(options.Kubectl);
             if (!options.Parts.Contains("large")) return;
             await using var large = new SimulatedCluster(mk, Path.Combine(folder, "large"));
             await new LargeSimulation(large, options.Nodes).RunAsync(TimeSpan.FromSeconds(options.IdleSeconds));
@@ -51,7 +47,7 @@ internal static class TestingBenchmark
         {
             whole.Add(await StolenTime.AvoidAsync(() => StartHostAsync(program, "{}")));
             bare.Add(await StolenTime.AvoidAsync(() => StartHostAsync(program, WithoutControllers)));
-            if (peer is not null) original.Add(await StolenTime.AvoidAsync(peer.MeasureAsync));
+            if (peer is not null) original.Add(await StolenTime.AvoidAsync(() => peer.MeasureAsync()));
         }
 
         var peerSeconds = peer is null ? double.NaN : Finding.Median(original.Select(m => m.Seconds));

@@ -5,12 +5,12 @@ namespace MiniKube.Benchmarks.Testing;
 /// <summary>The options of <c>mk bench testing</c>.</summary>
 internal sealed record TestingBenchmarkOptions : IBenchmarkOptions
 {
-    private static readonly string[] AllParts = ["first", "further", "search", "explore", "rehearse", "up", "get", "large"];
+    private static readonly string[] AllParts = ["first", "further", "search", "explore", "rehearse", "large"];
 
     [Flag("only", "What to measure.")]
     public IReadOnlyList<string> Parts { get; init; } = AllParts;
 
-    [Flag("rounds", "How often the parts first, up and get are measured. The median counts.")]
+    [Flag("rounds", "How often the part first is measured. The median counts.")]
     public int Rounds { get; init; } = 5;
 
     [Flag("explore", "What follows `mk explore` in the part explore, as one line for a shell.")]
@@ -22,14 +22,11 @@ internal sealed record TestingBenchmarkOptions : IBenchmarkOptions
     [Flag("idle-seconds", "How long the part large measures the CPU usage of the idle host.")]
     public int IdleSeconds { get; init; } = 60;
 
-    [Flag("peer", "The path of a kube-apiserver to compare the parts first and up with. It runs on etcd.")]
+    [Flag("peer", "The path of a kube-apiserver to compare the part first with. It runs on etcd.")]
     public string Peer { get; init; } = "";
 
     [Flag("etcd", "The path of the etcd for --peer. By default it is looked for on the PATH.")]
     public string? Etcd { get; init; }
-
-    [Flag("kubectl", "The path of a kubectl to compare the part get with.")]
-    public string Kubectl { get; init; } = "";
 
     [Flag("earlier", "The path of the mk of an earlier release, to compare the part rehearse with.")]
     public string Earlier { get; init; } = "";
