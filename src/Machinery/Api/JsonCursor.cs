@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
+using System.Text;
 using System.Text.Json;
 
 namespace MiniKube.Machinery.Api;
@@ -14,16 +15,16 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> json)
     private int _start;
     private int _end;
 
-    public JsonTokenType Type { get; private set; }
-
     /// <summary>Whether the current string contains a backslash.</summary>
-    public bool IsEscaped { get; private set; }
+    private bool _isEscaped;
+
+    public JsonTokenType Type { get; private set; }
 
     /// <summary>The text of the current token; after <see cref="Skip"/>, that of the whole value.</summary>
     public readonly ReadOnlySpan<byte> Token => _json[_start.._end];
 
-    /// <summary>The current string without its quotes, still escaped.</summary>
-    public readonly ReadOnlySpan<byte> Content => _json[(_start + 1)..(_end - 1)];
+    /// <summary>The value of the current string, in UTF-8.</summary>
+    public readonly ReadOnlySpan<byte> Text => _isEscaped ? Unescaped() : _json[(_start + 1)..(_end - 1)];
 
     /// <exception cref="IndexOutOfRangeException">The text has ended.</exception>
     public JsonTokenType Next()
@@ -54,23 +55,9 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> json)
     /// <summary>Moves to the end of the current value.</summary>
     public void Skip()
     {
-        ReadOnlySpan<byte> json = _json;
-        int at = _end;
-        for (int depth = Type is JsonTokenType.StartObject or JsonTokenType.StartArray ? 1 : 0; depth > 0;)
-        {
-            byte next = json[at++];
-            if (next == '"')
-                at = EndOfString(at);
-            else if (next is (byte)'{' or (byte)'[')
-                depth++;
-            else if (next is (byte)'}' or (byte)']')
-                depth--;
-        }
-        _end = at;
+        if (Type is JsonTokenType.StartObject or JsonTokenType.StartArray)
+            _end = JsonNesting.EndOf(_json, _end);
     }
-
-    /// <summary>Whether the current string has this value.</summary>
-    public readonly bool Is(ReadOnlySpan<byte> text) => IsEscaped ? Reader().ValueTextEquals(text) : Content.SequenceEqual(text);
 
     /// <summary>A reader at the current token, to convert its value.</summary>
     public readonly Utf8JsonReader Reader()
@@ -79,6 +66,9 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> json)
         reader.Read();
         return reader;
     }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private readonly byte[] Unescaped() => Encoding.UTF8.GetBytes(Reader().GetString()!);
 
     private JsonTokenType Word(JsonTokenType type)
     {
@@ -92,7 +82,7 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> json)
     private int EndOfString(int at)
     {
         ReadOnlySpan<byte> json = _json;
-        IsEscaped = false;
+        _isEscaped = false;
         while (true)
         {
             if (at <= json.Length - VectorBytes)
@@ -107,7 +97,7 @@ internal ref struct JsonCursor(ReadOnlySpan<byte> json)
                 return at;
             if (next != '\\')
                 continue;
-            IsEscaped = true;
+            _isEscaped = true;
             at++;
         }
     }

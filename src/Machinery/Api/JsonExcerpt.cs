@@ -25,7 +25,7 @@ public sealed class JsonExcerpt
         cursor.Next();
         while (cursor.Next() == JsonTokenType.String)
         {
-            var isFound = cursor.Is(name);
+            var isFound = cursor.Text.SequenceEqual(name);
             cursor.Next();
             cursor.Skip();
             if (isFound)
@@ -66,7 +66,7 @@ public sealed class JsonExcerpt
         while (cursor.Next() == JsonTokenType.String)
         {
             var name = cursor.Token;
-            var inner = Find(cursor);
+            var inner = Find(cursor.Text);
             cursor.Next();
             if (inner is null)
             {
@@ -97,11 +97,11 @@ public sealed class JsonExcerpt
         output.Write(isFirst ? "[]"u8 : "]"u8);
     }
 
-    private JsonExcerpt? Find(in JsonCursor cursor)
+    private JsonExcerpt? Find(ReadOnlySpan<byte> member)
     {
         foreach (var (name, inner) in _members)
         {
-            if (cursor.Is(name))
+            if (member.SequenceEqual(name))
                 return inner;
         }
 

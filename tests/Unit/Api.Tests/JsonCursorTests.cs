@@ -6,7 +6,7 @@ namespace MiniKube.Api.Tests;
 
 public sealed class JsonCursorTests
 {
-    private static readonly string[] Characters = ["a", "é", "\\\"", "\\\\", "\\n", "\\u0022", "{", "]", ",", ":", " ", "0123456789"];
+    private static readonly string[] Characters = ["a", "é", "\\\"", "\\\\", "\\n", "\\u0022", "{", "}", "[", "]", ",", ":", " ", "0123456789"];
     private static readonly string[] Words = ["true", "false", "null", "0", "-12", "1.5e+3"];
     private static readonly string[] Spaces = ["", "", " ", "\r\n\t"];
 
@@ -27,8 +27,7 @@ public sealed class JsonCursorTests
             Assert.Equal(isName ? JsonTokenType.String : reader.TokenType, cursor.Next());
             if (cursor.Type == JsonTokenType.String)
             {
-                Assert.Equal(reader.ValueSpan, cursor.Content);
-                Assert.Equal(reader.ValueIsEscaped, cursor.IsEscaped);
+                Assert.Equal(reader.GetString(), Encoding.UTF8.GetString(cursor.Text));
             }
             else if (random.Next(4) == 0)
             {

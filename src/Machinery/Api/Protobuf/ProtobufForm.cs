@@ -89,20 +89,8 @@ public sealed class ProtobufForm
         output.End(start);
     }
 
-    private static ReadOnlySpan<byte> MetadataOf(ReadOnlySpan<byte> json)
-    {
-        var cursor = new JsonCursor(json);
-        for (cursor.Next(); cursor.Next() == JsonTokenType.String;)
-        {
-            bool isMetadata = cursor.IsEscaped ? cursor.Reader().ValueTextEquals("metadata"u8) : cursor.Content.SequenceEqual("metadata"u8);
-            cursor.Next();
-            cursor.Skip();
-            if (isMetadata)
-                return cursor.Token;
-        }
-
-        return "{}"u8;
-    }
+    private static ReadOnlySpan<byte> MetadataOf(ReadOnlySpan<byte> json) =>
+        JsonExcerpt.Member(json, "metadata"u8) is { IsEmpty: false } metadata ? metadata : "{}"u8;
 
     private byte[] ItemAfter(ReadOnlySpan<byte> head, ReadOnlySpan<byte> json)
     {

@@ -1,6 +1,5 @@
 using System.Buffers.Text;
 using System.Runtime.CompilerServices;
-using System.Text;
 using System.Text.Json;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
@@ -111,7 +110,7 @@ internal ref struct ProtobufWriter
     {
         while (_json.Next() == JsonTokenType.String)
         {
-            ProtobufField? field = fields.Find(_json.IsEscaped ? Unescaped() : _json.Content);
+            ProtobufField? field = fields.Find(_json.Text);
             _json.Next();
             if (field is null)
                 _json.Skip();
@@ -195,10 +194,7 @@ internal ref struct ProtobufWriter
         _output.End(start);
     }
 
-    private readonly void Text(int number) => _output.Bytes(number, _json.IsEscaped ? Unescaped() : _json.Content);
-
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private readonly byte[] Unescaped() => Encoding.UTF8.GetBytes(_json.Reader().GetString()!);
+    private readonly void Text(int number) => _output.Bytes(number, _json.Text);
 
     private readonly bool TryGetInteger(out long integer)
     {
