@@ -70,7 +70,7 @@ internal static class FactsReader
         var reports = ReadCheckupsAsync(cluster, facts.Machines, isBrief, time, cancellationToken);
         var limits = ReadLimitsAsync(cluster, facts, time, cancellationToken);
         var metrics = facts.CanTry && !facts.IsWorker ? ObjectReader.ReadMetricsAsync(cluster, cancellationToken) : null;
-        var trials = facts.CanTry ? await reader.ReadAsync(cancellationToken) : null;
+        var trials = facts.CanTry ? await reader.ReadAsync(isBrief, cancellationToken) : null;
         var checkups = await reports;
         var ofLocalNodes = facts.Machines.Count == 0 ? PodInspection.Read() : null;
         return facts with

@@ -1,7 +1,9 @@
+using System.Net;
 using MiniKube.Machinery.Cluster.Model;
 using MiniKube.Machinery.Cluster.Observation.Trials;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Cli.Mk.Doctor;
 
@@ -19,12 +21,16 @@ internal sealed class TrialReader(LocalCluster cluster, Facts facts, TimeProvide
     private readonly TrialRunner _runner = new(cluster, time);
 
     /// <summary>Tries what pods and the cluster's clients need. The facts must have the objects.</summary>
-    public async Task<IReadOnlyList<TrialResult>> ReadAsync(CancellationToken cancellationToken)
+    /// <param name="isBrief">Leaves out what cannot show a harm.</param>
+    public async Task<IReadOnlyList<TrialResult>> ReadAsync(bool isBrief, CancellationToken cancellationToken)
     {
-        List<Trial> own = [.. TrialPlan.Published(facts), .. Trial.OfOwnNameServers()];
-        var here = RunHereAsync(own, cancellationToken);
-        var nodes = await Task.WhenAll(facts.NodeNames.Select(node => RunOnAsync(node, TrialPlan.Of(facts, node), cancellationToken)));
+        // On a machine without a network, unanswered queries are only a risk, and take seconds.
+        var asksUpstream = !isBrief || Trial.OfOwnNameServers().Any(HasRoute);
+        var here = RunHereAsync(Needed([.. TrialPlan.Published(facts), .. Trial.OfOwnNameServers()]), cancellationToken);
+        var nodes = await Task.WhenAll(facts.NodeNames.Select(n => RunOnAsync(n, Needed(TrialPlan.Of(facts, n)), cancellationToken)));
         return [.. await here, .. nodes.SelectMany(results => results)];
+
+        List<Trial> Needed(List<Trial> trials) => trials.FindAll(trial => asksUpstream || trial.Kind != TrialKind.Forward);
     }
 
     /// <summary>Tries the connections between the cluster's own processes, which needs no API.</summary>
@@ -40,6 +46,8 @@ internal sealed class TrialReader(LocalCluster cluster, Facts facts, TimeProvide
         }));
         return [.. nodes.SelectMany(paths => paths)];
     }
+
+    private static bool HasRoute(Trial trial) => DefaultRoute.SourceAddressFor(IPAddress.Parse(trial.Address)) is not null;
 
     private async Task<List<TrialResult>> RunHereAsync(List<Trial> trials, CancellationToken cancellationToken) =>
         Results(facts.OwnName, trials, await _runner.RunAsync(trials, null, cancellationToken));

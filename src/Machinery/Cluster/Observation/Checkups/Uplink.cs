@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Machinery.Cluster.Observation.Checkups;
 
@@ -18,9 +19,6 @@ public static class Uplink
     private const string GatewayFile = "/run/mk-gateway";
 
     private const string Any = "00000000";
-
-    /// <summary>Reserved for documentation (RFC 5737), so only a default route leads there.</summary>
-    private static readonly IPEndPoint Outside = new(IPAddress.Parse("203.0.113.1"), 9);
 
     /// <summary>Records the present default gateway, if there is one.</summary>
     public static void RememberGateway()
@@ -42,21 +40,7 @@ public static class Uplink
         var own = NetworkInterface.GetAllNetworkInterfaces().FirstOrDefault(device =>
             device.GetIPProperties().UnicastAddresses.Any(each => each.Address.ToString() == machineAddress));
         var isDown = own?.OperationalStatus is OperationalStatus.Down or OperationalStatus.LowerLayerDown;
-        return new UplinkReport(isDown ? own!.Name : null, HasRoute(), File.Exists(GatewayFile) ? File.ReadAllText(GatewayFile) : null);
-    }
-
-    /// <summary>To connect a UDP socket only looks up its route.</summary>
-    private static bool HasRoute()
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        try
-        {
-            socket.Connect(Outside);
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
+        var hasRoute = DefaultRoute.SourceAddress(AddressFamily.InterNetwork) is not null;
+        return new UplinkReport(isDown ? own!.Name : null, hasRoute, File.Exists(GatewayFile) ? File.ReadAllText(GatewayFile) : null);
     }
 }
