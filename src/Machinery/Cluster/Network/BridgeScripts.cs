@@ -157,5 +157,6 @@ internal static class BridgeScripts
         bridge -n {BridgeNamespace} link set dev {port} learning off flood off
         bridge -n {BridgeNamespace} fdb replace {Mac(address)} dev {port} master static
         ip -n {BridgeNamespace} link set {port} up
+        ip -n {BridgeNamespace} link show {port} >/dev/null # or the kernel may take a second to tell the bridge that the port is up
         """;
 }
