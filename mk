@@ -99,6 +99,7 @@ case "${1:-}" in
     ;;
   bench)
     case "${2:-}" in apiserver | cluster | scale | scheduler | store | testing | waits) build ;; esac
+    case "${2:-}" in cluster | waits) [ "$EUID" != 0 ] || "$here/tests/Runner/install" /var/cache/mk-lab/bin EndToEnd Machines >&2 ;; esac
     run_tool Benchmarks Benchmarks/release/mk-bench "${@:2}"
     ;;
   simulate) run_tool Simulation Simulation.Tests/release/MiniKube.Simulation.Tests "${@:2}" ;;

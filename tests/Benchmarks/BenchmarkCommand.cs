@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Benchmarks;
@@ -38,10 +39,10 @@ internal static class BenchmarkCommand
         {
             return await run();
         }
-        catch (OptionException e)
+        catch (Exception e) when (e is OptionException or ClusterException)
         {
             await Console.Error.WriteLineAsync($"Error: {e.Message}");
-            return UsageError;
+            return e is OptionException ? UsageError : 1;
         }
     }
 
