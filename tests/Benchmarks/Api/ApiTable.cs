@@ -7,7 +7,10 @@ namespace MiniKube.Benchmarks.Api;
 /// <param name="Unit">For <c>/s</c>, more is better. For the others, less is.</param>
 /// <param name="Cost">Of one request or event.</param>
 /// <param name="Goal">The ratio to kube-apiserver that we aim for.</param>
-internal sealed record ApiResult(string Name, double Value, string Unit, CpuTimes? Cost = null, double? Goal = null);
+internal sealed record ApiResult(string Name, double Value, string Unit, CpuTimes? Cost = null, double? Goal = null)
+{
+    public const double UsualGoal = 5;
+}
 
 /// <summary>The CPU time of the three processes that share the machine. A busy machine changes it less than a rate.</summary>
 internal sealed record CpuTimes(TimeSpan Server, TimeSpan Store, TimeSpan Client)

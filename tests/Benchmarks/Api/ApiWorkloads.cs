@@ -70,7 +70,7 @@ internal sealed partial class ApiWorkloads(ApiLoad load)
     private static partial Regex ContinueToken();
 
     private Func<Task<ApiResult[]>> Rate(string name, int clients, Func<int, Task> request) =>
-        () => load.RateAsync($"{name}, JSON", clients, goal: null, request);
+        () => load.RateAsync($"{name}, JSON", clients, ApiResult.UsualGoal, request);
 
     private Task<string> StampAsync(int pod, long stamp) =>
         _server.SendAsync(HttpMethod.Patch, $"{Listed}/p{pod}", $$"""{"metadata":{"annotations":{"stamp":"{{stamp}}"} } }""");

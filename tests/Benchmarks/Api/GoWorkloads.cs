@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MiniKube.Benchmarks.Store.Load;
+using static MiniKube.Benchmarks.Api.ApiResult;
 
 namespace MiniKube.Benchmarks.Api;
 
@@ -7,7 +8,7 @@ namespace MiniKube.Benchmarks.Api;
 internal static class GoWorkloads
 {
     private const int Pods = 5000;
-    private const double ReadyGoal = 10, CreatesGoal = 5, FirstListGoal = 4, TableGoal = 4, GetsGoal = 5, ListGoal = 5;
+    private const double ReadyGoal = 10, FirstListGoal = 4, TableGoal = 4;
 
     /// <summary>Starts an empty store and the server together. An unreported round loads their files and warms up this process.</summary>
     public static async IAsyncEnumerable<ApiResult[]> OfStartsAsync(ApiLoad load)
@@ -40,12 +41,12 @@ internal static class GoWorkloads
         await ApiLoad.EachAsync(Pods, i => pods.GetAsync(i + 1, protobuf));
         var encoding = protobuf ? "protobuf" : "JSON";
         var gets = new ApiResult($"first 5,000 gets, {encoding}, {ApiLoad.Clients} clients", Pods / clock.Elapsed.TotalSeconds, "/s",
-            load.Cpu.Since(start, Pods), GetsGoal);
+            load.Cpu.Since(start, Pods), UsualGoal);
         await load.Server.StopAsync();
         var creates = Measurement.Of([.. latencies], elapsed, TimeSpan.Zero);
         var name = $"first 5,000 creates, {encoding}";
         ApiResult[] rows =
-            [new($"{name}, {ApiLoad.Clients} clients", creates.Rate, "/s", cost, CreatesGoal), new($"{name}: p99", creates.P99, "ms")];
+            [new($"{name}, {ApiLoad.Clients} clients", creates.Rate, "/s", cost, UsualGoal), new($"{name}: p99", creates.P99, "ms")];
         yield return protobuf
             ? [.. rows, gets, new("first list after 5,000 creates, protobuf", listed, "ms", Goal: FirstListGoal)]
             : [.. rows, gets];
@@ -75,6 +76,6 @@ internal static class GoWorkloads
         await foreach (var turn in ListsAsync("list-gzip", "list of 10,000, protobuf and gzip", gzip: true)) yield return turn;
 
         IAsyncEnumerable<ApiResult[]> ListsAsync(string row, string name, bool gzip) =>
-            load.RoundsAsync(row, () => load.RateAsync(name, clients: 2, ListGoal, _ => pods.ListAsync(gzip)));
+            load.RoundsAsync(row, () => load.RateAsync(name, clients: 2, UsualGoal, _ => pods.ListAsync(gzip)));
     }
 }

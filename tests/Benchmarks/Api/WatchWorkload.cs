@@ -28,7 +28,7 @@ internal sealed class WatchWorkload(ApiLoad load, string pods, Func<long, Task> 
         var (elapsed, cost) = (clock.Elapsed, load.Cpu.Since(start, latencies.Count));
         var events = Measurement.Of([.. latencies], elapsed, TimeSpan.Zero);
         var name = $"events to 1,000 watchers, {(protobuf ? "protobuf" : "JSON")}";
-        return [new(name, events.Rate, "/s", cost, Goal: protobuf ? 3 : null), new($"{name}: p99", events.P99, "ms")];
+        return [new(name, events.Rate, "/s", cost, ApiResult.UsualGoal), new($"{name}: p99", events.P99, "ms")];
     }
 
     /// <summary>Returns when every write has arrived, in order.</summary>

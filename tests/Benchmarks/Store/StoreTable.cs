@@ -18,7 +18,7 @@ internal sealed class StoreTable(TextWriter output)
         [ColdBenchmark.Serializable] = 1.5,
         ["get-linearizable-100"] = 1.5,
         ["get-serializable-100"] = 1.5,
-        [MemoryAfterGets] = 1.2,
+        [MemoryAfterGets] = 1,
     };
 
     private readonly List<Ratio> _ratios = [];
