@@ -16,7 +16,7 @@ public sealed class PackageTests(PackageFixture packages) : IDisposable
     {
         var version = (await RunAsync($"{LocalClusterFixture.Root}/mk version --client")).MustSucceed().Output;
         var build = TestedPrograms.AreNative ? @"Native Build: [0-9a-f]{12}\n" : "";
-        Assert.Matches($@"^MiniKube Version: v[\d.]+ \(commit \w+\)\nClient Version: v1\.36\.0\n{build}$", version);
+        Assert.Matches($@"^MiniKube Version: v[\d.]+ \(commit \w+\)\nClient Version: v1\.37\.0\n{build}$", version);
         await CheckTarballAsync(version);
         await CheckFormAsync();
         await CheckToolAsync(version.Split("Native Build")[0]); // The tool always has the ordinary form.
