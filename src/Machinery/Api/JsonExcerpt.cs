@@ -18,6 +18,10 @@ public sealed class JsonExcerpt
             .Select(member => (Encoding.UTF8.GetBytes(member.Key), new JsonExcerpt(member.SelectMany(rest => rest)))),
     ];
 
+    /// <summary>The text of an object's metadata; <c>{}</c> if it has none.</summary>
+    public static ReadOnlySpan<byte> Metadata(ReadOnlySpan<byte> json) =>
+        Member(json, "metadata"u8) is { IsEmpty: false } metadata ? metadata : "{}"u8;
+
     /// <summary>The text of one member of an object; empty if there is no such member.</summary>
     public static ReadOnlySpan<byte> Member(ReadOnlySpan<byte> json, ReadOnlySpan<byte> name)
     {

@@ -85,12 +85,9 @@ public sealed class ProtobufForm
             return;
         }
         int start = output.Begin(Raw);
-        ProtobufWriter.Write(output, 1, MetadataOf(json), Metadata);
+        ProtobufWriter.Write(output, 1, JsonExcerpt.Metadata(json), Metadata);
         output.End(start);
     }
-
-    private static ReadOnlySpan<byte> MetadataOf(ReadOnlySpan<byte> json) =>
-        JsonExcerpt.Member(json, "metadata"u8) is { IsEmpty: false } metadata ? metadata : "{}"u8;
 
     private byte[] ItemAfter(ReadOnlySpan<byte> head, ReadOnlySpan<byte> json)
     {

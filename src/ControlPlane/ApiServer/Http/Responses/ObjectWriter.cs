@@ -117,8 +117,7 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ResponseFormat for
         output.Write("{\"kind\":\"PartialObjectMetadata\",\"apiVersion\":\"meta.k8s.io/"u8);
         output.Write(format.IsBeta ? "v1beta1"u8 : "v1"u8);
         output.Write("\",\"metadata\":"u8);
-        ReadOnlySpan<byte> metadata = JsonExcerpt.Member(json, "metadata"u8);
-        output.Write(metadata.IsEmpty ? "{}"u8 : metadata);
+        output.Write(JsonExcerpt.Metadata(json));
         output.Write("}"u8);
     }
 
